@@ -50,7 +50,8 @@ class CirculationTest {
                 send(new Circulation(group, PEOPLE, COINS, transfers), COMMANDS * 40 / transfers, 3);
                 assertEquals(List.of(), failures);
                 assertEquals(List.of(), group.inspect(0, Ledger.class, Ledger::audit));
-                assertEquals(COINS, group.inspect(0, Ledger.class, Ledger::supply).held());
+                assertEquals(
+                        COINS, group.inspect(0, Ledger.class, Ledger::supply).held());
                 assertEquals(COMMANDS * 40L, moves(group));
                 assertEquals(PEOPLE, owners(group).stream().distinct().count());
             }

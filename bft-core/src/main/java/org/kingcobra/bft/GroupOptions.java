@@ -12,44 +12,253 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * How a group is to run. Start from {@link #DEFAULT}.
- *
- * @param engine the engine's name; empty takes {@code smart}, the library's own
- * @param clock microseconds since the epoch, as every replica of the group reads them
- * @param clockPeriodMillis how often replicas report their clocks while there is work; 0 for never, only on request
- * @param client what its clients do
- * @param nonce of the genesis; empty draws one
- * @param replicas their identities by seat, followed by those of the standbys; empty generates them
- * @param folder where replicas keep their files; empty keeps everything in memory
- * @param authority who may reconfigure the group; empty for nobody
- * @param standbys how many further replicas follow the group, to replace convicted ones
+ * The immutable options of an embedded group. Start from {@link #DEFAULT} or {@link #in}, and change them with the {@code with}
+ * methods or a {@link Builder}.
  */
-public record GroupOptions(
-        Optional<String> engine,
-        EngineSettings settings,
-        LongSupplier clock,
-        int clockPeriodMillis,
-        ClientOptions client,
-        Optional<ByteString> nonce,
-        List<Identity> replicas,
-        Optional<Folder> folder,
-        Optional<ClientId> authority,
-        int standbys) {
+public final class GroupOptions {
+    /** A group in memory, on the engine {@code smart}, with the system clock and new keys. */
+    public static final GroupOptions DEFAULT = builder().build();
 
-    public static final GroupOptions DEFAULT = new GroupOptions(
-            Optional.empty(),
-            EngineSettings.DEFAULT,
-            () -> Math.multiplyExact(System.currentTimeMillis(), 1_000L),
-            200,
-            ClientOptions.DEFAULT,
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            Optional.empty(),
-            0);
+    private final Optional<String> engine;
+    private final EngineSettings settings;
+    private final LongSupplier clock;
+    private final int clockPeriodMillis;
+    private final ClientOptions client;
+    private final Optional<ByteString> nonce;
+    private final List<Identity> replicas;
+    private final Optional<Folder> folder;
+    private final Optional<ClientId> authority;
+    private final int standbys;
+
+    private GroupOptions(Builder builder) {
+        engine = builder.engine;
+        settings = builder.settings;
+        clock = builder.clock;
+        clockPeriodMillis = builder.clockPeriodMillis;
+        client = builder.client;
+        nonce = builder.nonce;
+        replicas = builder.replicas;
+        folder = builder.folder;
+        authority = builder.authority;
+        standbys = builder.standbys;
+    }
+
+    /** A builder that holds the defaults. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** A builder that holds these options. */
+    public Builder toBuilder() {
+        return new Builder(this);
+    }
 
     /**
-     * A group's folder. It holds the nonce, the replicas' private keys, readable by their owner alone, and a folder a replica.
+     * A group that lives in a folder. The first start creates it, and each later start resumes it. Acknowledged commands survive
+     * a crash of all replicas at once ({@link Durability#DURABLE}).
+     */
+    public static GroupOptions in(Path folder) {
+        return DEFAULT.withFolder(folder, Durability.DURABLE);
+    }
+
+    /** The engine's name; empty for {@code smart}, the library's own. */
+    public Optional<String> engine() {
+        return engine;
+    }
+
+    public EngineSettings settings() {
+        return settings;
+    }
+
+    /** The clock of all replicas, in microseconds since the epoch. */
+    public LongSupplier clock() {
+        return clock;
+    }
+
+    /** The time between two reports of a busy replica's clock; 0 if replicas report only on request. */
+    public int clockPeriodMillis() {
+        return clockPeriodMillis;
+    }
+
+    /** The options of the group's clients. */
+    public ClientOptions client() {
+        return client;
+    }
+
+    /** The nonce of the genesis; empty for a random one. */
+    public Optional<ByteString> nonce() {
+        return nonce;
+    }
+
+    /** The identities of the replicas by replica id, followed by those of the standbys; empty for new keys. */
+    public List<Identity> replicas() {
+        return replicas;
+    }
+
+    /** The folder for the replicas' files; empty for a group in memory. */
+    public Optional<Folder> folder() {
+        return folder;
+    }
+
+    /** The key that may reconfigure the group; empty if none may. */
+    public Optional<ClientId> authority() {
+        return authority;
+    }
+
+    /** The number of further replicas that follow the group, ready to replace convicted ones. */
+    public int standbys() {
+        return standbys;
+    }
+
+    /** A copy with {@link Builder#folder}. */
+    public GroupOptions withFolder(Path path, Durability durability) {
+        return toBuilder().folder(path, durability).build();
+    }
+
+    /** A copy with {@link Builder#authority}. */
+    public GroupOptions withAuthority(ClientId key) {
+        return toBuilder().authority(key).build();
+    }
+
+    /** A copy with {@link Builder#standbys}. */
+    public GroupOptions withStandbys(int count) {
+        return toBuilder().standbys(count).build();
+    }
+
+    /** A copy with {@link Builder#engine}. */
+    public GroupOptions withEngine(String name) {
+        return toBuilder().engine(name).build();
+    }
+
+    /** A copy with {@link Builder#settings}. */
+    public GroupOptions withSettings(EngineSettings newSettings) {
+        return toBuilder().settings(newSettings).build();
+    }
+
+    /** A copy whose replicas read this clock, in microseconds since the epoch, and report it only on {@link ReplicaGroup#syncClocks}. */
+    public GroupOptions withManualClock(LongSupplier epochMicros) {
+        return toBuilder().clock(epochMicros).clockPeriodMillis(0).build();
+    }
+
+    /** A copy with {@link Builder#client}. */
+    public GroupOptions withClient(ClientOptions newClient) {
+        return toBuilder().client(newClient).build();
+    }
+
+    /** A copy with {@link Builder#genesis}. */
+    public GroupOptions withGenesis(ByteString newNonce, List<Identity> newReplicas) {
+        return toBuilder().genesis(newNonce, newReplicas).build();
+    }
+
+    /** Collects the options of a group. It is not thread-safe. */
+    public static final class Builder {
+        private Optional<String> engine = Optional.empty();
+        private EngineSettings settings = EngineSettings.DEFAULT;
+        private LongSupplier clock = () -> Math.multiplyExact(System.currentTimeMillis(), 1_000L);
+        private int clockPeriodMillis = 200;
+        private ClientOptions client = ClientOptions.DEFAULT;
+        private Optional<ByteString> nonce = Optional.empty();
+        private List<Identity> replicas = List.of();
+        private Optional<Folder> folder = Optional.empty();
+        private Optional<ClientId> authority = Optional.empty();
+        private int standbys;
+
+        private Builder() {}
+
+        private Builder(GroupOptions options) {
+            engine = options.engine;
+            settings = options.settings;
+            clock = options.clock;
+            clockPeriodMillis = options.clockPeriodMillis;
+            client = options.client;
+            nonce = options.nonce;
+            replicas = options.replicas;
+            folder = options.folder;
+            authority = options.authority;
+            standbys = options.standbys;
+        }
+
+        /** Chooses one of {@link Replicas#engines}. The default is {@code smart}. */
+        public Builder engine(String name) {
+            engine = Optional.of(name);
+            return this;
+        }
+
+        /** Sets the timeouts and sizes of the ordering engine. */
+        public Builder settings(EngineSettings newSettings) {
+            settings = newSettings;
+            return this;
+        }
+
+        /** Sets the clock of all replicas, in microseconds since the epoch. The default is the system clock. */
+        public Builder clock(LongSupplier epochMicros) {
+            clock = epochMicros;
+            return this;
+        }
+
+        /**
+         * Sets how often replicas report their clocks while the group is busy.
+         *
+         * @param millis the default is 200. With 0, they report only on {@link ReplicaGroup#syncClocks}
+         * @throws IllegalArgumentException if it is negative
+         */
+        public Builder clockPeriodMillis(int millis) {
+            checkArgument(millis >= 0, "expected a clock period of at least 0 ms, got %s", millis);
+            clockPeriodMillis = millis;
+            return this;
+        }
+
+        /** Sets the options of each client that {@link ReplicaGroup#client} opens. */
+        public Builder client(ClientOptions options) {
+            client = options;
+            return this;
+        }
+
+        /**
+         * Fixes the nonce and the keys, which are random by default. Equal ones give an equal genesis and equal signatures.
+         *
+         * @param identities of the replicas by replica id, followed by those of the standbys
+         */
+        public Builder genesis(ByteString newNonce, List<Identity> identities) {
+            nonce = Optional.of(newNonce);
+            replicas = List.copyOf(identities);
+            return this;
+        }
+
+        /**
+         * Keeps the group in a folder. The first start creates it, and each later start resumes it.
+         *
+         * @throws IllegalArgumentException for {@link Durability#MEMORY}
+         */
+        public Builder folder(Path path, Durability durability) {
+            folder = Optional.of(new Folder(path, durability));
+            return this;
+        }
+
+        /** Lets a client with this key change replicas and clients. The group must live in memory, on the default engine. */
+        public Builder authority(ClientId key) {
+            authority = Optional.of(key);
+            return this;
+        }
+
+        /**
+         * Runs standbys beside the n replicas, with the ids from n on. The group needs an {@link #authority}.
+         *
+         * @throws IllegalArgumentException if the count is negative
+         */
+        public Builder standbys(int count) {
+            checkArgument(count >= 0, "expected at least 0 standbys, got %s", count);
+            standbys = count;
+            return this;
+        }
+
+        public GroupOptions build() {
+            return new GroupOptions(this);
+        }
+    }
+
+    /**
+     * A group's folder. It holds the nonce, a subfolder for each replica, and the private keys, which only their owner can read.
      *
      * @param durability {@link Durability#DURABLE} or {@link Durability#ASYNC}
      */
@@ -59,100 +268,15 @@ public record GroupOptions(
         }
     }
 
-    public GroupOptions {
-        checkArgument(clockPeriodMillis >= 0, "expected a clock period of at least 0 ms, got %s", clockPeriodMillis);
-        checkArgument(standbys >= 0, "expected at least 0 standbys, got %s", standbys);
-        replicas = List.copyOf(replicas);
-    }
-
     /**
-     * A group that lives in a folder: the first start makes it, each further one goes on with it. Acknowledged commands outlive the
-     * end of all replicas at once ({@link Durability#DURABLE}).
-     */
-    public static GroupOptions in(Path folder) {
-        return DEFAULT.withFolder(folder, Durability.DURABLE);
-    }
-
-    public GroupOptions withFolder(Path path, Durability durability) {
-        Optional<Folder> in = Optional.of(new Folder(path, durability));
-        return new GroupOptions(
-                engine, settings, clock, clockPeriodMillis, client, nonce, replicas, in, authority, standbys);
-    }
-
-    /** A client with this key may change replicas and clients. The group must live in memory, on the default engine. */
-    public GroupOptions withAuthority(ClientId key) {
-        return new GroupOptions(
-                engine,
-                settings,
-                clock,
-                clockPeriodMillis,
-                client,
-                nonce,
-                replicas,
-                folder,
-                Optional.of(key),
-                standbys);
-    }
-
-    /** This many standbys run beside the n replicas, with the ids from n on. The group needs {@link #withAuthority an authority}. */
-    public GroupOptions withStandbys(int count) {
-        return new GroupOptions(
-                engine, settings, clock, clockPeriodMillis, client, nonce, replicas, folder, authority, count);
-    }
-
-    public GroupOptions withEngine(String name) {
-        return new GroupOptions(
-                Optional.of(name),
-                settings,
-                clock,
-                clockPeriodMillis,
-                client,
-                nonce,
-                replicas,
-                folder,
-                authority,
-                standbys);
-    }
-
-    public GroupOptions withSettings(EngineSettings newSettings) {
-        return new GroupOptions(
-                engine, newSettings, clock, clockPeriodMillis, client, nonce, replicas, folder, authority, standbys);
-    }
-
-    /** Replicas read this clock, and report it only when {@link org.kingcobra.bft.ReplicaGroup#syncClocks()} asks. */
-    public GroupOptions withManualClock(LongSupplier newClock) {
-        return new GroupOptions(engine, settings, newClock, 0, client, nonce, replicas, folder, authority, standbys);
-    }
-
-    public GroupOptions withClient(ClientOptions newClient) {
-        return new GroupOptions(
-                engine, settings, clock, clockPeriodMillis, newClient, nonce, replicas, folder, authority, standbys);
-    }
-
-    /** The same group again: equal nonces and keys give equal genesis and equal signatures. */
-    public GroupOptions withGenesis(ByteString newNonce, List<Identity> newReplicas) {
-        return new GroupOptions(
-                engine,
-                settings,
-                clock,
-                clockPeriodMillis,
-                client,
-                Optional.of(newNonce),
-                newReplicas,
-                folder,
-                authority,
-                standbys);
-    }
-
-    /**
-     * What every engine understands.
+     * The timeouts and sizes of an ordering engine. The constructors throw {@link IllegalArgumentException} for a value out of range.
      *
      * @param leaderTimeoutMillis how long a pending command may wait before its leader is suspected
      * @param batchEnvelopesMax the most envelopes ordered as one batch
      * @param envelopeBytesMax the largest envelope that is accepted
      * @param formatVersion the newest format that a replica of the engine {@code smart} sends, logs and reads. Replicas may differ in
      *     it. A replica refuses to start on a log of a newer format (docs/formats.md)
-     * @param confirmedEpochMicros a moment that the operator knows to have come, or 0: see {@link #withConfirmedEpochMicros}
+     * @param confirmedEpochMicros a time that the operator knows to have passed, or 0: see {@link #withConfirmedEpochMicros}
      * @param leaderTermMillis how long each leader serves: see {@link #withLeaderTermMillis}
      */
     public record EngineSettings(

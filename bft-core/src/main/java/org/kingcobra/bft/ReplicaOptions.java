@@ -8,35 +8,191 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * How one replica of a group on several machines runs. Replicas may differ in all of it. Start from {@link #DEFAULT}.
- *
- * @param data its folder; empty takes {@code replica-N} in the key folder
- * @param identity its voting key; empty reads {@code replica-N.p12} in the key folder
- * @param listen where it binds. Empty takes the port of its address: on loopback for a loopback address, otherwise on
- *     all interfaces
- * @param tls a folder with the PEM files {@code tls.crt} and {@code tls.key}, which are read again when they change.
- *     Empty lets the replica make and renew its TLS key itself
- * @param settings its leader timeout and format version. The sizes of batches and envelopes come from the group's rules
+ * The immutable options of one replica of a group on several machines. Replicas may differ in all of them. Start from
+ * {@link #DEFAULT}, and change them with the {@code with} methods or a {@link Builder}.
  */
-public record ReplicaOptions(
-        Optional<Path> data,
-        Durability durability,
-        Optional<Identity> identity,
-        Optional<Address> listen,
-        Optional<Path> tls,
-        EngineSettings settings,
-        ConnectionLimits limits) {
-    public static final ReplicaOptions DEFAULT = new ReplicaOptions(
-            Optional.empty(),
-            Durability.DURABLE,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            EngineSettings.DEFAULT,
-            ConnectionLimits.DEFAULT);
+public final class ReplicaOptions {
+    /** A durable replica whose key and folder lie in the key folder of its {@link GroupConfig}. */
+    public static final ReplicaOptions DEFAULT = builder().build();
+
+    private final Optional<Path> data;
+    private final Durability durability;
+    private final Optional<Identity> identity;
+    private final Optional<Address> listen;
+    private final Optional<Path> tls;
+    private final EngineSettings settings;
+    private final ConnectionLimits limits;
+
+    private ReplicaOptions(Builder builder) {
+        data = builder.data;
+        durability = builder.durability;
+        identity = builder.identity;
+        listen = builder.listen;
+        tls = builder.tls;
+        settings = builder.settings;
+        limits = builder.limits;
+    }
+
+    /** A builder that holds the defaults. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** A builder that holds these options. */
+    public Builder toBuilder() {
+        return new Builder(this);
+    }
+
+    /** The replica's folder; empty for {@code replica-N} in the key folder. */
+    public Optional<Path> data() {
+        return data;
+    }
+
+    public Durability durability() {
+        return durability;
+    }
+
+    /** The replica's voting key; empty for {@code replica-N.p12} in the key folder. */
+    public Optional<Identity> identity() {
+        return identity;
+    }
+
+    /** The address that the replica binds; empty for the port of its own address. */
+    public Optional<Address> listen() {
+        return listen;
+    }
+
+    /** The folder with the TLS key and certificate; empty if the replica makes its own. */
+    public Optional<Path> tls() {
+        return tls;
+    }
+
+    public EngineSettings settings() {
+        return settings;
+    }
+
+    public ConnectionLimits limits() {
+        return limits;
+    }
+
+    /** A copy with {@link Builder#data}. */
+    public ReplicaOptions withData(Path newData) {
+        return toBuilder().data(newData).build();
+    }
+
+    /** A copy with {@link Builder#durability}. */
+    public ReplicaOptions withDurability(Durability newDurability) {
+        return toBuilder().durability(newDurability).build();
+    }
+
+    /** A copy with {@link Builder#identity}. */
+    public ReplicaOptions withIdentity(Identity newIdentity) {
+        return toBuilder().identity(newIdentity).build();
+    }
+
+    /** A copy with {@link Builder#listen}. */
+    public ReplicaOptions withListen(Address newListen) {
+        return toBuilder().listen(newListen).build();
+    }
+
+    /** A copy with {@link Builder#tls}. */
+    public ReplicaOptions withTls(Path newTls) {
+        return toBuilder().tls(newTls).build();
+    }
+
+    /** A copy with {@link Builder#settings}. */
+    public ReplicaOptions withSettings(EngineSettings newSettings) {
+        return toBuilder().settings(newSettings).build();
+    }
+
+    /** A copy with {@link Builder#limits}. */
+    public ReplicaOptions withLimits(ConnectionLimits newLimits) {
+        return toBuilder().limits(newLimits).build();
+    }
+
+    /** Collects the options of a replica. It is not thread-safe. */
+    public static final class Builder {
+        private Optional<Path> data = Optional.empty();
+        private Durability durability = Durability.DURABLE;
+        private Optional<Identity> identity = Optional.empty();
+        private Optional<Address> listen = Optional.empty();
+        private Optional<Path> tls = Optional.empty();
+        private EngineSettings settings = EngineSettings.DEFAULT;
+        private ConnectionLimits limits = ConnectionLimits.DEFAULT;
+
+        private Builder() {}
+
+        private Builder(ReplicaOptions options) {
+            data = options.data;
+            durability = options.durability;
+            identity = options.identity;
+            listen = options.listen;
+            tls = options.tls;
+            settings = options.settings;
+            limits = options.limits;
+        }
+
+        /** Sets the replica's folder. The default is {@code replica-N} in the key folder. */
+        public Builder data(Path newData) {
+            data = Optional.of(newData);
+            return this;
+        }
+
+        /**
+         * Sets when the log reaches the disk. The default is {@link Durability#DURABLE}.
+         *
+         * @throws IllegalArgumentException for {@link Durability#MEMORY}
+         */
+        public Builder durability(Durability newDurability) {
+            checkArgument(
+                    newDurability != Durability.MEMORY, "expected a mode that writes files, got %s", newDurability);
+            durability = newDurability;
+            return this;
+        }
+
+        /** Sets the replica's voting key. By default it is read from {@code replica-N.p12} in the key folder. */
+        public Builder identity(Identity newIdentity) {
+            identity = Optional.of(newIdentity);
+            return this;
+        }
+
+        /**
+         * Sets the address to bind. By default the replica binds the port of its own address: on loopback for a loopback
+         * address, and otherwise on all interfaces.
+         */
+        public Builder listen(Address newListen) {
+            listen = Optional.of(newListen);
+            return this;
+        }
+
+        /**
+         * Names a folder with the PEM files {@code tls.crt} and {@code tls.key}, which are read again when they change.
+         * By default the replica makes and renews its TLS key itself.
+         */
+        public Builder tls(Path newTls) {
+            tls = Optional.of(newTls);
+            return this;
+        }
+
+        /** Sets the timeouts and the format version. The sizes of batches and envelopes come from the group's rules instead. */
+        public Builder settings(EngineSettings newSettings) {
+            settings = newSettings;
+            return this;
+        }
+
+        /** Sets the quotas for incoming connections. */
+        public Builder limits(ConnectionLimits newLimits) {
+            limits = newLimits;
+            return this;
+        }
+
+        public ReplicaOptions build() {
+            return new ReplicaOptions(this);
+        }
+    }
 
     /**
-     * What connections may take of a replica. Established links to other replicas count against no quota.
+     * The quotas of a replica for incoming connections. Established links to other replicas count against no quota.
      * A replica lowers the quotas to what its process may open: see {@link #within}.
      *
      * @param deadlineMillis how long a handshake may take, and how long a connection may go without a complete frame
@@ -72,37 +228,5 @@ public record ReplicaOptions(
             return new ConnectionLimits(
                     deadlineMillis, Math.min(handshakesPerAddress, handshakes), Math.min(clientsPerAddress, all), all);
         }
-    }
-
-    public ReplicaOptions {
-        checkArgument(durability != Durability.MEMORY, "expected a mode that writes files, got %s", durability);
-    }
-
-    public ReplicaOptions withData(Path newData) {
-        return new ReplicaOptions(Optional.of(newData), durability, identity, listen, tls, settings, limits);
-    }
-
-    public ReplicaOptions withDurability(Durability newDurability) {
-        return new ReplicaOptions(data, newDurability, identity, listen, tls, settings, limits);
-    }
-
-    public ReplicaOptions withIdentity(Identity newIdentity) {
-        return new ReplicaOptions(data, durability, Optional.of(newIdentity), listen, tls, settings, limits);
-    }
-
-    public ReplicaOptions withListen(Address newListen) {
-        return new ReplicaOptions(data, durability, identity, Optional.of(newListen), tls, settings, limits);
-    }
-
-    public ReplicaOptions withTls(Path newTls) {
-        return new ReplicaOptions(data, durability, identity, listen, Optional.of(newTls), settings, limits);
-    }
-
-    public ReplicaOptions withSettings(EngineSettings newSettings) {
-        return new ReplicaOptions(data, durability, identity, listen, tls, newSettings, limits);
-    }
-
-    public ReplicaOptions withLimits(ConnectionLimits newLimits) {
-        return new ReplicaOptions(data, durability, identity, listen, tls, settings, newLimits);
     }
 }

@@ -132,7 +132,8 @@ final class AttackedGroup implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .untilAsserted(() -> running.forEach((replicaId, replica) -> {
                     assertTrue(replica.status().ready(), "replica " + replicaId + " is not ready");
-                    assertEquals(acknowledged, replica.inspect(Chronicle.class, Chronicle::lines), "replica " + replicaId);
+                    assertEquals(
+                            acknowledged, replica.inspect(Chronicle.class, Chronicle::lines), "replica " + replicaId);
                 }));
     }
 

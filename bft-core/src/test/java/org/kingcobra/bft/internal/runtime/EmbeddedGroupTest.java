@@ -84,18 +84,11 @@ class EmbeddedGroupTest {
     void aClockThatBlocksHoldsUpNoTimeout() {
         AtomicBoolean stuck = new AtomicBoolean();
         CountDownLatch end = new CountDownLatch(1);
-        GroupOptions usual = GroupOptions.DEFAULT;
-        GroupOptions options = new GroupOptions(
-                usual.engine(),
-                usual.settings(),
-                () -> stuck.get() ? awaitForever(end) : 1,
-                1,
-                ClientOptions.DEFAULT.withTimeouts(10, 100),
-                usual.nonce(),
-                usual.replicas(),
-                usual.folder(),
-                usual.authority(),
-                usual.standbys());
+        GroupOptions options = GroupOptions.builder()
+                .clock(() -> stuck.get() ? awaitForever(end) : 1)
+                .clockPeriodMillis(1)
+                .client(ClientOptions.DEFAULT.withTimeouts(10, 100))
+                .build();
         var silent = FaultyAnswers.links((replica, leaf) -> stuck.get() ? ByteString.EMPTY : leaf);
         try (ReplicaGroup group = GroupLauncher.embedded(1, options, silent, Mount.of(Counter::new));
                 Client client = group.client(Identities.generate())) {

@@ -134,14 +134,13 @@ public final class ReplicaCommand implements Callable<Integer> {
                 .withLeaderTermMillis(leaderTermMillis)
                 .withConfirmedEpochMicros(TimeUnit.DAYS.toMicros(confirmedDate.toEpochDay()))
                 .withFormatVersion(FormatVersion.of(formatVersion));
-        return new ReplicaOptions(
-                data,
-                durability,
-                Optional.of(config.identity(key.orElse("replica-" + id))),
-                listen.map(Address::parse),
-                tls,
-                settings,
-                ReplicaOptions.ConnectionLimits.DEFAULT);
+        ReplicaOptions.Builder options = ReplicaOptions.builder()
+                .identity(config.identity(key.orElse("replica-" + id)))
+                .settings(settings);
+        listen.map(Address::parse).ifPresent(options::listen);
+        data.ifPresent(options::data);
+        tls.ifPresent(options::tls);
+        return options.durability(durability).build();
     }
 
     private int serve(ReplicaServer server) throws InterruptedException {
