@@ -806,6 +806,7 @@
                             <propertyName>coverage.agent</propertyName>
                             <includes>
                                 <include>org.kingcobra.bft.internal.order.*</include>
+                                <include>org.kingcobra.bft.internal.message.*</include>
                                 <include>org.kingcobra.bft.internal.transfer.*</include>
                             </includes>
                         </configuration>

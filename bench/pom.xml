@@ -155,6 +155,7 @@
                                 <configuration>
                                     <includes>
                                         <include>org/kingcobra/bft/internal/order/*</include>
+                                        <include>org/kingcobra/bft/internal/message/*</include>
                                         <include>org/kingcobra/bft/internal/transfer/*</include>
                                     </includes>
                                 </configuration>

@@ -7,6 +7,7 @@ import java.util.List;
 /** Slips in the ordering protocol: votes, certificates, the leader change. */
 final class OrderingBugs {
     private static final String ORDER = "org.kingcobra.bft.internal.order.";
+    private static final String MESSAGE = "org.kingcobra.bft.internal.message.";
     private static final String GROUP_SIZE = "org.kingcobra.bft.model.GroupSize";
 
     private OrderingBugs() {}
@@ -59,7 +60,7 @@ final class OrderingBugs {
                 bug(
                         "spare-signature-must-hold",
                         "one invalid signature spoils a certificate with Q valid ones",
-                        in("Membership", "spare--;", "return false;")));
+                        new Edit(MESSAGE + "Membership", "spare--;", "return false;")));
     }
 
     static List<PlantedBug> rules() {
@@ -80,7 +81,10 @@ final class OrderingBugs {
                 bug(
                         "later-votes-contradict",
                         "votes of different regencies pass for equivocation",
-                        in("Vote", "slot.equals(other.slot)", "slot.sequence() == other.slot().sequence()")),
+                        new Edit(
+                                MESSAGE + "Vote",
+                                "slot.equals(other.slot)",
+                                "slot.sequence() == other.slot().sequence()")),
                 bug(
                         "contradicting-proposals-forgiven",
                         "a leader that proposes two values for a slot is not reported",
@@ -160,7 +164,8 @@ final class OrderingBugs {
                 bug(
                         "certificates-not-verified",
                         "a certificate's signatures are counted, not checked",
-                        in("Certificate", "\n                && membership.isSignedByQuorum(this)", "")),
+                        new Edit(
+                                MESSAGE + "Certificate", "\n                && membership.isSignedByQuorum(this)", "")),
                 bug(
                         "stop-said-once",
                         "a STOP that is lost is never sent again",
@@ -180,7 +185,8 @@ final class OrderingBugs {
                 bug(
                         "read-without-marks",
                         "a fast read takes f+1 equal answers however old they are",
-                        in("FastRead", ".skip(quorum - 1L)", ".map(any -> 0L)")),
+                        new Edit(
+                                "org.kingcobra.bft.internal.client.FastRead", ".skip(quorum - 1L)", ".map(any -> 0L)")),
                 bug(
                         "read-mark-without-accepts",
                         "a replica tells a reader how far it has executed, and not how far it has voted",

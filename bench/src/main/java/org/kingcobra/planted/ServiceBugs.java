@@ -100,7 +100,7 @@ final class ServiceBugs {
                         "convicted-replica-leads",
                         "a membership's skipped voters take their turns as leaders",
                         new Edit(
-                                "org.kingcobra.bft.internal.order.Membership",
+                                "org.kingcobra.bft.internal.message.Membership",
                                 "this.leaders = term.skipped().isEmpty()",
                                 "this.leaders = term.skipped().size() >= 0")));
     }

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.model.ClientId;

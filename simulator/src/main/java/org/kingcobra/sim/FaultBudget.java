@@ -5,7 +5,7 @@ import com.google.common.collect.SetMultimap;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.model.Digest;
 
 /** Which seats count against f: those that misbehave, for ever, and those that have forgotten votes, until another incarnation has the seat. */

@@ -1,7 +1,7 @@
 package org.kingcobra.sim;
 
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.fault.Occasion;
 

@@ -3,8 +3,8 @@ package org.kingcobra.sim;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -33,7 +33,7 @@ final class ReadAnswers {
     }
 
     /** An answer whose bytes do not fit its digest does not count. */
-    void received(int replica, long readNumber, FastRead.Answer answer) {
+    void received(int replica, long readNumber, ReadResponse answer) {
         if (readNumber == number && answer.result().map(Digest::of).stream().allMatch(answer.digest()::equals)) {
             ReadMark mark = answer.mark();
             spansMemberships |= latest.values().stream().anyMatch(other -> other.membership() != mark.membership());

@@ -3,7 +3,7 @@ package org.kingcobra.sim;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.sim.check.Violation;
 

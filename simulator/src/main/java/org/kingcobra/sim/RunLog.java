@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Read;

@@ -5,10 +5,10 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.Notice;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.LeaderHint;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
@@ -137,7 +137,7 @@ public sealed interface SimMessage {
     }
 
     /** To a client. */
-    record ReadAnswer(long number, FastRead.Answer answer) implements SimMessage {
+    record ReadAnswer(long number, ReadResponse answer) implements SimMessage {
         @Override
         public ByteString bytes() {
             return answer.digest().bytes();

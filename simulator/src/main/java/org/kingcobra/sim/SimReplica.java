@@ -12,13 +12,13 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
-import org.kingcobra.bft.internal.order.Admitting.Admission;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
-import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
@@ -364,7 +364,7 @@ final class SimReplica {
     }
 
     /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
-    void answersRead(FastRead.ReadMark mark) {
+    void answersRead(ReadMark mark) {
         costs.read(node().host().readSteps());
         if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
             String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";

@@ -1,7 +1,7 @@
 package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.model.Digest;
 

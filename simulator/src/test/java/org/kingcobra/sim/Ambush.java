@@ -2,8 +2,8 @@ package org.kingcobra.sim;
 
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.sim.kernel.SimNetwork;
 
 /** Crashes a leader, or a replica that is about to lead, at one step of the protocol, when so many peers were told of it. */

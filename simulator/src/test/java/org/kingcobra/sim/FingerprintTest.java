@@ -11,15 +11,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.Message.SignedStopData;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Slot;
-import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.transfer.Manifest;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -121,7 +121,7 @@ class FingerprintTest {
                         reply.toBuilder().setLeaf(text("12345679")).build()),
                 new SimMessage.Read(1, 0, new RequestedOperation(1, text("a"))),
                 new SimMessage.Read(1, 0, new RequestedOperation(1, text("b"))),
-                new SimMessage.ReadAnswer(1, FastRead.Answer.of(new ReadMark(0, 0, 0), text("a"))),
-                new SimMessage.ReadAnswer(1, FastRead.Answer.of(new ReadMark(0, 0, 0), text("b")))));
+                new SimMessage.ReadAnswer(1, ReadResponse.of(new ReadMark(0, 0, 0), text("a"))),
+                new SimMessage.ReadAnswer(1, ReadResponse.of(new ReadMark(0, 0, 0), text("b")))));
     }
 }

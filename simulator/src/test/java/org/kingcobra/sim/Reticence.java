@@ -1,7 +1,7 @@
 package org.kingcobra.sim;
 
 import java.util.function.Predicate;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.sim.kernel.SimNetwork;
 
 /** A replica that is honest but for what it does not tell one other. */

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
 
 /** Which states replicas were given and which they have come to at each checkpoint. */

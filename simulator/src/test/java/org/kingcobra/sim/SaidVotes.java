@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Slot;
-import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 
 /** What replicas have ever said for a slot, over all crashes and incarnations, whoever has heard it. */
 final class SaidVotes implements Observer {

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.order.Evidence;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 
 /** What has arrived of what faulty replicas said to peers, and what came of it: whom others accuse, blame or suspect, and what was ordered. */

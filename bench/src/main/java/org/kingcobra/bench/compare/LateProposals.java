@@ -5,8 +5,8 @@ import com.google.protobuf.ByteString;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.runtime.Links;
 
 /** Delays the proposals of replica 0 in the links of an embedded group. Its votes and answers stay timely. */

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.LeaderHint;
-import org.kingcobra.bft.internal.order.Membership;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -158,7 +158,7 @@ public final class ByzantineReplica {
     }
 
     /** The honest service wants to answer this to a fast read; what a faulty replica says instead, if anything. */
-    public Optional<FastRead.Answer> answerRead(ByteString query, FastRead.Answer honest) {
+    public Optional<ReadResponse> answerRead(ByteString query, ReadResponse honest) {
         return falsified(
                         honest,
                         (misbehaviour, answer) -> misbehaviour.insteadOfRead(query, answer).stream()

@@ -9,8 +9,8 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -66,7 +66,7 @@ final class ExecutionFaults {
 
         /** All who misbehave like this say the same, and each something else about how far it is. */
         @Override
-        public Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
+        public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));
             ByteString said = replicaId.onceIn(4) ? honest.result().orElse(falsified) : falsified;
             Digest digest = replicaId.onceIn(4) ? honest.digest() : Digest.of(said);
@@ -77,7 +77,7 @@ final class ExecutionFaults {
                     replicaId.random.pick(
                             List.of(stands.executed(), stands.executed() + 1, Long.MIN_VALUE, Long.MAX_VALUE)));
             return Optional.of(
-                    new FastRead.Answer(mark, digest, replicaId.onceIn(4) ? Optional.empty() : Optional.of(said)));
+                    new ReadResponse(mark, digest, replicaId.onceIn(4) ? Optional.empty() : Optional.of(said)));
         }
 
         private ByteString newFalseResult(int client) {

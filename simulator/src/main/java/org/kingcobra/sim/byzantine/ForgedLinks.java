@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.HostCommand;

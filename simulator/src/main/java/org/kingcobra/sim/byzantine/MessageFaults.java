@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.MessageCodec;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Slot;
-import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.model.Digest;
 

@@ -3,9 +3,9 @@ package org.kingcobra.sim.byzantine;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.LeaderHint;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.sim.byzantine.ExecutionFaults.FalseReplies;
@@ -102,7 +102,7 @@ interface Misbehaviour {
     }
 
     /** What a client is answered outside the order, if anything. */
-    default Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
+    default Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
         return Optional.of(honest);
     }
 

@@ -3,9 +3,9 @@ package org.kingcobra.sim.byzantine;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.LeaderHint;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.kernel.ReplicaSet;
 
@@ -55,7 +55,7 @@ final class Omissions {
         }
 
         @Override
-        public Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
+        public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             return Optional.empty();
         }
     }

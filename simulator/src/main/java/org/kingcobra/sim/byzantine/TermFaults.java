@@ -2,11 +2,11 @@ package org.kingcobra.sim.byzantine;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.Membership;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.model.Digest;
 
 /** A faulty replica tries to lead for longer than its term, or out of turn. */

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.transfer.Manifest;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
@@ -291,7 +291,7 @@ final class TransferFaults {
 
         private final BehaviourContext replicaId;
         private final ReplicaSet late;
-        private final Map<ByteString, FastRead.Answer> reads = new HashMap<>(); // never iterated
+        private final Map<ByteString, ReadResponse> reads = new HashMap<>(); // never iterated
 
         Staleness(BehaviourContext replicaId) {
             this.replicaId = replicaId;
@@ -320,11 +320,11 @@ final class TransferFaults {
 
         /** What was true when it was asked for the first time; and nobody has voted since, or it knows of nothing newer. */
         @Override
-        public Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
-            FastRead.Answer old = reads.computeIfAbsent(query, unused -> honest);
+        public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
+            ReadResponse old = reads.computeIfAbsent(query, unused -> honest);
             long executed = replicaId.onceIn(2) ? FAR : old.mark().executed();
             ReadMark mark = new ReadMark(honest.mark().membership(), old.mark().accepted(), executed);
-            return Optional.of(new FastRead.Answer(mark, old.digest(), old.result()));
+            return Optional.of(new ReadResponse(mark, old.digest(), old.result()));
         }
 
         @Override

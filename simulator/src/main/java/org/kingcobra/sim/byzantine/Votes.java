@@ -1,9 +1,9 @@
 package org.kingcobra.sim.byzantine;
 
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.Message.SignedStopData;
-import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.Vote;
 
 /** The signed statement inside a message. */
 public final class Votes {

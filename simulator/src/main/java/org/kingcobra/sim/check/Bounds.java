@@ -1,7 +1,7 @@
 package org.kingcobra.sim.check;
 
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 
 /**

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.VoteRing;
-import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.sim.kernel.SimDisk;
 import org.kingcobra.sim.kernel.SimDisk.DiskUse;

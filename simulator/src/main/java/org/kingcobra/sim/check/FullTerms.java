@@ -1,7 +1,7 @@
 package org.kingcobra.sim.check;
 
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Slot;
 
 /** I25: with timely links and no faulty replica, no leader is replaced before its term ends, whatever the clients send. */
 public final class FullTerms implements Check {

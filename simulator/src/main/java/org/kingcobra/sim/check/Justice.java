@@ -8,9 +8,9 @@ import java.util.TreeSet;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.order.Incarnation;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 

@@ -6,13 +6,13 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.Evidence;
-import org.kingcobra.bft.internal.order.Incarnation;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.Roster;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 /** I11: what a correct replica must report, and what it need not. */

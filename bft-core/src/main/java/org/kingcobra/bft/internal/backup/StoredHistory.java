@@ -21,10 +21,10 @@ import java.util.stream.LongStream;
 import org.kingcobra.bft.internal.log.LogSalvage;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.log.Recovered;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.Digest;
 
 /**

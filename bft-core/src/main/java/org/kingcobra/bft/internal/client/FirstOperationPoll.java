@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
-import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.GroupSize;
 

@@ -20,7 +20,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
-import org.kingcobra.bft.internal.order.Routing;
+import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Limits;
 

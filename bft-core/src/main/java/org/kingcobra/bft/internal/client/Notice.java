@@ -3,8 +3,8 @@ package org.kingcobra.bft.internal.client;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.LeaderHint;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.Wire;
 /** An unsigned message from one replica to a client. The link authenticates it, so it is no evidence. */
 public sealed interface Notice {
     /** The answer to the client's unordered read with this number. */
-    record ReadReply(long number, FastRead.Answer answer) implements Notice {}
+    record ReadReply(long number, ReadResponse answer) implements Notice {}
 
     /** The replica takes another one for the leader than the client does, or has just lost the lead. */
     record Leader(LeaderHint hint) implements Notice {}

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
-import org.kingcobra.bft.internal.order.LeaderHint;
-import org.kingcobra.bft.internal.order.Routing;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientInstance;
 

@@ -8,8 +8,8 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
@@ -65,7 +65,7 @@ final class UnorderedReads<C> {
         tryAgain(read, nowMicros);
     }
 
-    void receive(int replica, long number, FastRead.Answer answer, long nowMicros) {
+    void receive(int replica, long number, ReadResponse answer, long nowMicros) {
         Open read = open.get(number);
         if (read == null || Membership.configurationOf(answer.mark().membership()) != configuration.number()) {
             return; // Another configuration has another quorum.

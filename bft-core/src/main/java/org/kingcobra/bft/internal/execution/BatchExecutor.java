@@ -332,7 +332,7 @@ public final class BatchExecutor {
 
     /**
      * Answers a question to one service from the state of now, unordered: what this replica says, to be believed with others'
-     * ({@link org.kingcobra.bft.internal.order.FastRead}). Changes nothing.
+     * ({@link org.kingcobra.bft.internal.client.FastRead}). Changes nothing.
      */
     public Reply read(int tag, ByteString query) {
         parts.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX);

@@ -12,7 +12,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
-import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Authority;

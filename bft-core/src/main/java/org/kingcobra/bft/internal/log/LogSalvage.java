@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.LogRecordCodec;
-import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
+import org.kingcobra.bft.internal.message.MessageCodec;
 
 /**
  * Reads all that is left of a log, also after damaged parts. Unlike {@link Recovery} it does not judge whether votes are

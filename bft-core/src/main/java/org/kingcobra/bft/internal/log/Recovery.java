@@ -18,8 +18,8 @@ import org.kingcobra.bft.internal.log.Recovery.ReadSegment.Placed;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Retention.RecordTopic;
 import org.kingcobra.bft.internal.log.SegmentWriter.LogEnd;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.LogRecordCodec;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
  * Reads what a replica left behind and judges whether its votes are all there. In doubt they are not: a replica that takes itself

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
-import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.state.ArchiveStore;
 

@@ -1,8 +1,8 @@
 package org.kingcobra.bft.internal.log;
 
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Slot;
 
 /** How long a record is needed: until a checkpoint covers its sequence, or until a newer one of its topic takes its place. */
 final class Retention implements LogRecord.Cases<Retention.Need> {

@@ -10,9 +10,9 @@ import org.kingcobra.bft.internal.log.Recovered.Cut;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Retention.RecordTopic;
-import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.LogRecordCodec;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
  * Writes the segments of a log. What was there at the start is never added to: its end may hold half a frame, so the first thing

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.log.Frame.FrameKind;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.LogRecordCodec;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
  * Reads the locks, decisions and SYNCs of a log and its {@link VoteRing}. The files may hold any bytes, and nothing in them is

@@ -10,8 +10,8 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import org.kingcobra.bft.internal.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.LogRecordCodec;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
  * A replica's newest locks, decisions and SYNCs, without batches, for the audit of a fork. They outlive the log's segments here.

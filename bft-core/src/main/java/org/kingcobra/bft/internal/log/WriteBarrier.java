@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.order.Effect;
-import org.kingcobra.bft.internal.order.LogRecord;
 
 /**
  * Keeps what a step asks for in order and back until the disk holds what must come before (rule 10): an effect after a

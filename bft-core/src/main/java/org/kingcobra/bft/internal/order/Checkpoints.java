@@ -3,6 +3,12 @@ package org.kingcobra.bft.internal.order;
 import com.google.common.collect.ImmutableSortedMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.model.Digest;
 

@@ -1,5 +1,10 @@
 package org.kingcobra.bft.internal.order;
 
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.Digest;
 
 /**

@@ -2,6 +2,9 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.Digest;
 

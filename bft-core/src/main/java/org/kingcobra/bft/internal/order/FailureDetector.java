@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 
 /**

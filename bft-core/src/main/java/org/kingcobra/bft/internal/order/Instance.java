@@ -5,6 +5,10 @@ import static org.kingcobra.bft.model.Invariants.check;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 /** What a replica knows of one sequence. Only {@link Voting}  draws conclusions from it. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.kingcobra.bft.internal.message.Certificate;
 
 /** The sequences between the stable checkpoint and the end of the log, and how far this replica is. */
 final class Instances {

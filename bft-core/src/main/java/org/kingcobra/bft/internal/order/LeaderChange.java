@@ -5,7 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.StopDataBody;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.model.Digest;
 
@@ -167,7 +176,8 @@ final class LeaderChange {
     /** The body, if it proves how far its sender has executed. Certificates after that are not verified yet. */
     private Optional<StopDataBody> read(SignedStopData data, Predicate<Certificate> isKnown) {
         return MessageCodec.decodeStopData(data.body())
-                .filter(body -> body.provesPast(state.membership, state.settings, isKnown));
+                .filter(body -> body.provesPast(
+                        state.membership, state.settings.window(), state.settings.logLength(), isKnown));
     }
 
     /** This replica's own certificate of the same statement. */

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
 import java.util.OptionalLong;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 
 /**

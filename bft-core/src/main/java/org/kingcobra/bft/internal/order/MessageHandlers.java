@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+
 /** The index of the protocol: the rule that each message triggers. */
 final class MessageHandlers implements Message.Visitor {
     private final OrderingReplica replica;

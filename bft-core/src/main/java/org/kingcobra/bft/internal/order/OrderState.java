@@ -9,7 +9,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.PastVotes.RecalledVotes;
 import org.kingcobra.bft.internal.pool.RequestPool;
@@ -363,5 +375,13 @@ final class OrderState {
         List<Effect> taken = effects;
         effects = new ArrayList<>();
         return taken;
+    }
+
+    /** Whether the batch is within the group's limits. A single envelope is bound only by the limit for envelopes. */
+    boolean fits(Batch batch) {
+        int envelopes = batch.envelopes().size();
+        return envelopes <= settings.batchEnvelopesMax()
+                && batch.envelopes().stream().allMatch(validation::isWithinSize)
+                && (envelopes <= 1 || batch.bytes() <= settings.batchBytesMax());
     }
 }

@@ -2,6 +2,9 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 
 /**
  * This incarnation's promises in each membership: the regencies that it entered, stopped and led. They bind it after a

@@ -1,6 +1,13 @@
 package org.kingcobra.bft.internal.order;
 
 import java.util.Optional;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Instance.Proposal;
 
 /**
@@ -120,7 +127,7 @@ final class Proposing {
     void onPropose(Message.Propose message) {
         Vote vote = message.vote();
         Batch batch = message.batch();
-        boolean isIntact = vote.digest().equals(batch.digest()) && batch.fits(state.settings, state.validation);
+        boolean isIntact = vote.digest().equals(batch.digest()) && state.fits(batch);
         if (isFromLeader(vote)
                 && state.require(isIntact, Refusal.MALFORMED)
                 && state.require(hasRoom(vote.slot().sequence(), batch), Refusal.OVER_LIMIT)

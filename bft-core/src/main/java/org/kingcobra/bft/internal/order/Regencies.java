@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.Vote;
 
 /** Which regency is installed, which are asked for, and whether the installed one has started. */
 final class Regencies {

@@ -4,6 +4,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -141,7 +147,7 @@ final class Retransmission {
                 .find(message.sequence())
                 .filter(instance -> instance.needs(digest)
                         || missing(instance).map(Certificate::digest).equals(Optional.of(digest)));
-        if (state.require(message.batch().fits(state.settings, state.validation), Refusal.MALFORMED)
+        if (state.require(state.fits(message.batch()), Refusal.MALFORMED)
                 && state.require(needing.isPresent(), Refusal.NOT_NEEDED)) {
             needing.orElseThrow().hold(message.batch());
         }
@@ -150,8 +156,7 @@ final class Retransmission {
     /** On DECIDED from any peer, if its certificate is valid: decide, and keep the batch (rule 4). */
     void onDecided(Message.Decided message) {
         Certificate certificate = message.certificate();
-        boolean isIntact = certificate.digest().equals(message.batch().digest())
-                && message.batch().fits(state.settings, state.validation);
+        boolean isIntact = certificate.digest().equals(message.batch().digest()) && state.fits(message.batch());
         if (!state.requireOpen(certificate.sequence()) || !state.require(isIntact, Refusal.MALFORMED)) {
             return;
         }

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.StopDataBody;
 
 /**
  * What a new regency starts with: a pure function of Q STOPDATAs (rule 5; Castro and Liskov, OSDI 1999, 4.4). One of

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.order;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
+import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 

@@ -2,6 +2,14 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Instance.Proposal;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;

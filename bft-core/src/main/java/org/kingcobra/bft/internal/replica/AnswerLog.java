@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.WriteBarrier;
-import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
 
 /** Logs what a replica answers, and compares a replay with that log. So changed code never signs a second answer. */

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.replica;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.internal.transfer.StateTransfer;

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.Recovered;
-import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.FrozenState;

@@ -14,8 +14,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.ReadResults;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
@@ -43,8 +43,7 @@ public final class PendingReads {
      * @param minimum the sequence to execute before answering
      * @param reply where the answer goes
      */
-    public record ReadRequest(
-            ClientId client, long minimum, RequestedOperation query, Consumer<FastRead.Answer> reply) {}
+    public record ReadRequest(ClientId client, long minimum, RequestedOperation query, Consumer<ReadResponse> reply) {}
 
     private record Held(ReadRequest request, long untilMicros) {}
 
@@ -121,8 +120,8 @@ public final class PendingReads {
             request.reply()
                     .accept(
                             reply.result().size() <= RESULT_BYTES_MAX
-                                    ? FastRead.Answer.of(at, ReadResults.encode(reply))
-                                    : new FastRead.Answer(at, Digest.ZERO, Optional.empty()));
+                                    ? ReadResponse.of(at, ReadResults.encode(reply))
+                                    : new ReadResponse(at, Digest.ZERO, Optional.empty()));
         });
         return current.isPresent();
     }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.internal.transfer.StateTransfer;

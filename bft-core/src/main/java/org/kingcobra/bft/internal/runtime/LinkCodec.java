@@ -10,10 +10,10 @@ import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.net.Connection;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
-import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkBusy;
@@ -128,7 +128,7 @@ public final class LinkCodec {
                 Wire.parse(LinkReadReply.getDefaultInstance(), atMost(payload, 2 * PendingReads.RESULT_BYTES_MAX));
         return new Notice.ReadReply(
                 read.getNumber(),
-                new FastRead.Answer(
+                new ReadResponse(
                         mark(read.getMark()),
                         new Digest(sized(read.getDigest(), Digest.BYTES)),
                         read.hasResult() ? Optional.of(read.getResult()) : Optional.empty()));

@@ -16,7 +16,7 @@ import org.kingcobra.bft.model.FormatVersion;
 public interface Links {
     /** What a message between replicas is about. */
     enum Topic {
-        /** An encoded {@link org.kingcobra.bft.internal.order.Message}. */
+        /** An encoded {@link org.kingcobra.bft.internal.message.Message}. */
         ORDER,
         /** An encoded {@link org.kingcobra.bft.internal.transfer.TransferMessage}. */
         STATE

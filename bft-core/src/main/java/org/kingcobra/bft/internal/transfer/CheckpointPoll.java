@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.GroupSize;
 
 /** Which checkpoints the others have: one answer of each counts, the latest. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Archive;

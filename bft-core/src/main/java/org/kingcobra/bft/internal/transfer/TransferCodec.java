@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.transfer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.wire.AskChunkProto;
 import org.kingcobra.bft.internal.wire.FoundChunkProto;
 import org.kingcobra.bft.internal.wire.FoundFileProto;

@@ -1,6 +1,6 @@
 package org.kingcobra.bft.internal.transfer;
 
-import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.message.Certificate;
 
 /** What a step of state transfer asks of its surroundings. */
 public sealed interface TransferEffect {

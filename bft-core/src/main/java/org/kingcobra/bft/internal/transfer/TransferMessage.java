@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.transfer;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
 
 /** What replicas say to each other about states. Nothing of it is believed that a certificate does not prove. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.membership.Configuration;
 
 /** The identity's operation 499 was decided at sequence 10, by replicas 0, 1 and the faulty 3. Replica 2 lags. */

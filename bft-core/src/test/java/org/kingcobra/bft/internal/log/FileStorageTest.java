@@ -28,7 +28,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
-import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecord;
 
 /** A replica's log on real files, and what may become of those. */
 class FileStorageTest {

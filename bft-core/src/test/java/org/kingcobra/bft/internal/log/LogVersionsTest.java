@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
-import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.FormatVersion;
 
 class LogVersionsTest extends LogScene {

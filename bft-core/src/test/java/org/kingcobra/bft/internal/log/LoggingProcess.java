@@ -11,10 +11,10 @@ import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
 
 /**
  * A process that logs until it is killed: WRITEs of the sequences from where its folder ends, in groups, with a snapshot now and then. Its

@@ -15,7 +15,7 @@ import net.jqwik.api.lifecycle.BeforeTry;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
-import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecord;
 
 /** A log against a list, over writes, syncs, refusals and crashes; and against one fault in what was synced. */
 class ReplicaLogProperties {

@@ -22,8 +22,8 @@ import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.LogRecordCodec;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 class ReplicaLogTest extends LogScene {

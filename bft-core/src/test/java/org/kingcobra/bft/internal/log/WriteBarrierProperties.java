@@ -11,10 +11,10 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.BeforeTry;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.Effect;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedKind;
 
 /** Any mix of votes, decisions, syncs that begin and end, and a disk that is full for a while. */
 class WriteBarrierProperties {

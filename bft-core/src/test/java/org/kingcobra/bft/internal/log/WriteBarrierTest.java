@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.FirstBoot.Start;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.Effect;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedKind;
 
 class WriteBarrierTest {
     private static final Effect WROTE = new Effect.Append(Entries.wrote(1));

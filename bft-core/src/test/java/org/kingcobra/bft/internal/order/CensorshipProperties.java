@@ -12,7 +12,9 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Message;
 
 /**
  * A faulty leader never orders one envelope. Round after round its accomplices send a follower others, which it orders in

@@ -8,7 +8,11 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 

@@ -10,6 +10,11 @@ import static org.kingcobra.bft.internal.order.TestReplica.said;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.model.Digest;
 
 /** How deferred checkpoints move the end of one replica's log, with W = 2 and K = 4. */

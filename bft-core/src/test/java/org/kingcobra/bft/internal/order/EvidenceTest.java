@@ -14,8 +14,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.kingcobra.bft.internal.order.Evidence.Equivocation;
-import org.kingcobra.bft.internal.order.Evidence.ForgedEnvelope;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Evidence.Equivocation;
+import org.kingcobra.bft.internal.message.Evidence.ForgedEnvelope;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
 
 class EvidenceTest {
     private static final Batch FORGED = TestReplica.batch("true", "forged");

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.Digest;
 
 /** Single rules of fast failover. The simulator's FailoverTest measures whole groups. */
@@ -92,13 +95,13 @@ class FastFailoverTest {
         TestReplica scene = new TestReplica(1, Incarnation.first(4), OrderSettings.DEFAULT);
         scene.decides(1, TestReplica.batch(envelopes));
         scene.executes(1);
-        Function<String, Admitting.Admission.Outcome> request = envelope -> scene.replica
+        Function<String, Admission.Outcome> request = envelope -> scene.replica
                 .submit(ByteString.copyFromUtf8(envelope), scene.now)
                 .outcome();
         assertEquals(
                 Admitting.OVERTAKEN_ANSWERED_MAX,
-                Stream.of(envelopes).map(request).toList().indexOf(Admitting.Admission.Outcome.KNOWN));
-        assertEquals(Admitting.Admission.Outcome.REFUSED, request.apply("refused"));
+                Stream.of(envelopes).map(request).toList().indexOf(Admission.Outcome.KNOWN));
+        assertEquals(Admission.Outcome.REFUSED, request.apply("refused"));
     }
 
     @Test

@@ -20,8 +20,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
-import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.StopDataBody;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
@@ -350,7 +362,13 @@ class IncarnationsTest {
                 .flatMap(data -> MessageCodec.decodeStopData(data.body()).stream())
                 .findFirst()
                 .orElseThrow();
-        assertTrue(told.provesPast(TestReplica.MEMBERSHIP, TestReplica.SETTINGS, known -> false), told::toString);
+        assertTrue(
+                told.provesPast(
+                        TestReplica.MEMBERSHIP,
+                        TestReplica.SETTINGS.window(),
+                        TestReplica.SETTINGS.logLength(),
+                        known -> false),
+                told::toString);
         assertTrue(told.provesBeyond(0, TestReplica.MEMBERSHIP), told::toString);
     }
 }

@@ -14,6 +14,10 @@ import static org.kingcobra.bft.internal.order.TestReplica.vote;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 /** What a replica keeps about sequences: it refuses what an own bug would do to it. */

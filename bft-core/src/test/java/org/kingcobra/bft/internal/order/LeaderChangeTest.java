@@ -19,7 +19,17 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.StopDataBody;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 /** From regency 0 to regency 1, which replica 1 leads, and further; timeout is 1000 us. */
@@ -353,7 +363,11 @@ class LeaderChangeTest {
         assertEquals(
                 List.of(SignedKind.WRITE, SignedKind.ACCEPT),
                 shown.undecided().stream().map(Certificate::kind).toList());
-        assertTrue(shown.provesPast(TestReplica.MEMBERSHIP, TestReplica.SETTINGS, known -> false)
+        assertTrue(shown.provesPast(
+                        TestReplica.MEMBERSHIP,
+                        TestReplica.SETTINGS.window(),
+                        TestReplica.SETTINGS.logLength(),
+                        known -> false)
                 && shown.provesBeyond(0, TestReplica.MEMBERSHIP));
     }
 

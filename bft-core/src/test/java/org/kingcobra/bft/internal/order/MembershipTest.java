@@ -8,6 +8,10 @@ import static org.kingcobra.bft.internal.order.TestReplica.TWO;
 import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 
 class MembershipTest {
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.internal.wire.SlotProto;
@@ -144,8 +154,9 @@ class MessageCodecTest {
     }
 
     @Test
-    void aVoteOfNoKindOrAtNoPlaceIsNothing() {
-        VoteProto good = WireParts.encode(TestReplica.vote(1, SignedKind.WRITE, 1, 2, ONE));
+    void aVoteOfNoKindOrAtNoPlaceIsNothing() throws InvalidProtocolBufferException {
+        Message vote = new Message.VoteMessage(TestReplica.vote(1, SignedKind.WRITE, 1, 2, ONE));
+        VoteProto good = OrderMessage.parseFrom(MessageCodec.encode(vote)).getCast();
         SlotProto slot = good.getSlot();
         assertTrue(reads(good));
         assertFalse(reads(good.toBuilder().setKind(0).build()));

@@ -1,9 +1,9 @@
 package org.kingcobra.bft.internal.order;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.kingcobra.bft.internal.order.SignedKind.ACCEPT;
-import static org.kingcobra.bft.internal.order.SignedKind.PROPOSE;
-import static org.kingcobra.bft.internal.order.SignedKind.WRITE;
+import static org.kingcobra.bft.internal.message.SignedKind.ACCEPT;
+import static org.kingcobra.bft.internal.message.SignedKind.PROPOSE;
+import static org.kingcobra.bft.internal.message.SignedKind.WRITE;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.TWO;
 import static org.kingcobra.bft.internal.order.TestReplica.propose;
@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.Vote;
 
 class RefusalTest {
     static Stream<Arguments> refused() {

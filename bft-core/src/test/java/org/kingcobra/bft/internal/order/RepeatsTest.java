@@ -11,6 +11,8 @@ import static org.kingcobra.bft.internal.order.TestReplica.status;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.model.Digest;
 
 /** What is sent again, and to whom. */

@@ -14,6 +14,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 
 /** With a window of two, a checkpoint each four sequences and a log of ten. */
@@ -31,7 +36,8 @@ class StopDataBodyTest {
 
     private static boolean isValid(Optional<Certificate> stable, List<Certificate> done, List<Certificate> open) {
         StopDataBody body = new StopDataBody(stable, done, open);
-        return body.provesPast(MEMBERSHIP, SETTINGS, known -> false) && body.provesBeyond(0, MEMBERSHIP);
+        return body.provesPast(MEMBERSHIP, SETTINGS.window(), SETTINGS.logLength(), known -> false)
+                && body.provesBeyond(0, MEMBERSHIP);
     }
 
     @Test
@@ -62,9 +68,10 @@ class StopDataBodyTest {
         TreeMap<Integer, ByteString> signatures = new TreeMap<>(made.signatures());
         signatures.put(4, ByteString.EMPTY);
         Certificate crowded = new Certificate(made.kind(), made.slot(), made.digest(), signatures);
-        assertTrue(new StopDataBody(NONE, List.of(), List.of(made)).provesPast(MEMBERSHIP, SETTINGS, known -> false));
-        assertFalse(
-                new StopDataBody(NONE, List.of(), List.of(crowded)).provesPast(MEMBERSHIP, SETTINGS, known -> false));
+        assertTrue(new StopDataBody(NONE, List.of(), List.of(made))
+                .provesPast(MEMBERSHIP, SETTINGS.window(), SETTINGS.logLength(), known -> false));
+        assertFalse(new StopDataBody(NONE, List.of(), List.of(crowded))
+                .provesPast(MEMBERSHIP, SETTINGS.window(), SETTINGS.logLength(), known -> false));
     }
 
     @Test
@@ -109,7 +116,7 @@ class StopDataBodyTest {
     void whatIsKnownOfSequencesThatSomebodyHasExecutedNeedsNoProof() {
         Certificate unproven = certificate(SignedKind.WRITE, new Slot(0, 0, 5), ONE.digest(), 0, 1);
         StopDataBody body = new StopDataBody(AT_FOUR, List.of(), List.of(unproven, locked(6)));
-        assertTrue(body.provesPast(MEMBERSHIP, SETTINGS, known -> false));
+        assertTrue(body.provesPast(MEMBERSHIP, SETTINGS.window(), SETTINGS.logLength(), known -> false));
         assertFalse(body.provesBeyond(4, MEMBERSHIP));
         assertTrue(body.provesBeyond(5, MEMBERSHIP));
     }

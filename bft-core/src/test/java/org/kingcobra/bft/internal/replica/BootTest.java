@@ -20,12 +20,12 @@ import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.TestStorage;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.LogRecord;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Slot;
-import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
 

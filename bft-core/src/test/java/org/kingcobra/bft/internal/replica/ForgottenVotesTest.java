@@ -7,10 +7,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.Membership;
-import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.model.Digest;
 
 /** A replica on an old copy of its folder is shown a decision that holds its own ACCEPT. */

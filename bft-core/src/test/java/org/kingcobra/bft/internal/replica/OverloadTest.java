@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.internal.order.Admitting.Admission;
-import org.kingcobra.bft.internal.order.Admitting.Admission.Outcome;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.Admission.Outcome;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Identity;
 

@@ -14,8 +14,8 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.model.Digest;
 
@@ -190,8 +190,8 @@ class ReplicaNodeTest {
         }
     }
 
-    private static Optional<FastRead.Answer> read(ReplicaNode node) {
-        List<FastRead.Answer> answers = new ArrayList<>();
+    private static Optional<ReadResponse> read(ReplicaNode node) {
+        List<ReadResponse> answers = new ArrayList<>();
         RequestedOperation query = new RequestedOperation(Mount.FIRST_TAG, ByteString.EMPTY);
         node.read(new PendingReads.ReadRequest(Identities.wellKnown("reader").id(), 0, query, answers::add), 0);
         return answers.stream().findFirst();

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 

@@ -22,8 +22,8 @@ import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
-import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Identity;
@@ -58,8 +58,8 @@ class GroupClientNoticesTest {
     }
 
     private void answerRead(int replica, long accepted, long executed, String result) {
-        FastRead.Answer answer =
-                FastRead.Answer.of(new ReadMark(0, accepted, executed), ReadResults.encode(Reply.done(result)));
+        ReadResponse answer =
+                ReadResponse.of(new ReadMark(0, accepted, executed), ReadResults.encode(Reply.done(result)));
         client.notice(replica, new Notice.ReadReply(group.reads.get(0).number(), answer));
     }
 

@@ -1,11 +1,11 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
 import org.kingcobra.bft.internal.wire.BatchProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.SlotProto;

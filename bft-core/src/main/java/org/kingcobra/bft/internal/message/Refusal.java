@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 /** Why a replica did not use a message. A refusal is local: it is never sent, and it is no evidence. */
 public enum Refusal {

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import com.google.common.collect.ImmutableList;
 import java.util.List;
@@ -18,7 +18,7 @@ public record StopDataBody(Optional<Certificate> stable, List<Certificate> execu
         undecided = ImmutableList.copyOf(undecided);
     }
 
-    long stableSequence() {
+    public long stableSequence() {
         return stable.map(Certificate::sequence).orElse(0L);
     }
 
@@ -46,17 +46,17 @@ public record StopDataBody(Optional<Certificate> stable, List<Certificate> execu
      *
      * @param isKnown whether a certificate is known to hold Q valid signatures
      */
-    boolean provesPast(Membership membership, OrderSettings settings, Predicate<Certificate> isKnown) {
+    public boolean provesPast(Membership membership, int window, long logLength, Predicate<Certificate> isKnown) {
         return stable.stream().allMatch(made -> isValid(made, SignedKind.CHECKPOINT, membership, isKnown))
-                && isContiguousTail(settings.window())
-                && isNear(settings)
+                && isContiguousTail(window)
+                && isNear(logLength)
                 && isAscendingBeyondExecuted()
                 && undecided.stream().allMatch(known -> membership.mayHaveMade(known))
                 && executed.stream().allMatch(made -> isValid(made, SignedKind.ACCEPT, membership, isKnown));
     }
 
     /** Whether what it knows beyond a sequence holds: there may be a thousand signatures for what somebody has executed since. */
-    boolean provesBeyond(long sequence, Membership membership) {
+    public boolean provesBeyond(long sequence, Membership membership) {
         return undecided.stream()
                 .filter(made -> made.sequence() > sequence)
                 .allMatch(made ->
@@ -64,8 +64,8 @@ public record StopDataBody(Optional<Certificate> stable, List<Certificate> execu
     }
 
     /** A correct replica has voted for nothing further on, even if a crash has set it back to the state of an older checkpoint. */
-    private boolean isNear(OrderSettings settings) {
-        long most = executedSequence() + 2 * settings.logLength();
+    private boolean isNear(long logLength) {
+        long most = executedSequence() + 2 * logLength;
         return undecided.isEmpty() || undecided.get(undecided.size() - 1).sequence() <= most;
     }
 

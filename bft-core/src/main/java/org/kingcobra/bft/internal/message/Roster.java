@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
@@ -38,7 +38,7 @@ public record Roster(
         return new Roster(membership + 1, from, changed, configuredAt, skipped);
     }
 
-    boolean holds(int replicaId, Digest incarnation) {
+    public boolean holds(int replicaId, Digest incarnation) {
         return replicaId < incarnations.size() && incarnations.get(replicaId).equals(incarnation);
     }
 }

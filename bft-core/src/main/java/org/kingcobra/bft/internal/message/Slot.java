@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 /**
  * Where a vote is cast: the sequence to be decided, in one regency of one membership.

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,9 +14,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.internal.order.FastRead.Answer;
-import org.kingcobra.bft.internal.order.FastRead.Next;
-import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.client.FastRead.Next;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -24,8 +24,8 @@ import org.kingcobra.bft.model.GroupSize;
 class FastReadProperties {
     private static final GroupSize FOUR = new GroupSize(4);
 
-    private static Answer answer(long accepted, long executed) {
-        return Answer.of(new ReadMark(0, accepted, executed), value(executed));
+    private static ReadResponse answer(long accepted, long executed) {
+        return ReadResponse.of(new ReadMark(0, accepted, executed), value(executed));
     }
 
     private static ByteString value(long sequence) {
@@ -33,7 +33,7 @@ class FastReadProperties {
     }
 
     /** What a client that counts equal answers only would read. */
-    private static Optional<ByteString> byMatchingAlone(GroupSize size, List<Answer> answers) {
+    private static Optional<ByteString> byMatchingAlone(GroupSize size, List<ReadResponse> answers) {
         TreeMap<Digest, Integer> votes = new TreeMap<>();
         answers.forEach(answer -> votes.merge(answer.digest(), 1, Integer::sum));
         return answers.stream()
@@ -45,7 +45,7 @@ class FastReadProperties {
     @Example
     void equalAnswersOfALiarAndAReplicaThatIsBehindAreNotRead() {
         // sequence 7 is decided by 0, 1 and 2; 0 has executed it, 3 is behind and 2 lies that it is, too
-        List<Answer> answers = List.of(answer(6, 6), answer(6, 6), answer(7, 7));
+        List<ReadResponse> answers = List.of(answer(6, 6), answer(6, 6), answer(7, 7));
         assertEquals(Optional.of(value(6)), byMatchingAlone(FOUR, answers)); // stale
         FastRead read = new FastRead(FOUR, 0);
         read.add(3, answers.get(0));
@@ -77,7 +77,9 @@ class FastReadProperties {
             long told = lies.get(replica);
             read.add(
                     replica,
-                    lie ? Answer.of(new ReadMark(0, told % 3, told), value(told / 2)) : answer(accepted, executed));
+                    lie
+                            ? ReadResponse.of(new ReadMark(0, told % 3, told), value(told / 2))
+                            : answer(accepted, executed));
         }
         read.result().ifPresent(found -> assertEquals(value(decided), found));
     }
@@ -110,10 +112,10 @@ class FastReadProperties {
         for (int i = 0; i < 5; i++) {
             read.add(1, answer(1, 1));
         }
-        read.add(2, Answer.of(new ReadMark(1, 1, 1), value(1)));
-        read.add(3, new Answer(new ReadMark(0, 1, 1), Digest.ZERO, Optional.of(value(1))));
+        read.add(2, ReadResponse.of(new ReadMark(1, 1, 1), value(1)));
+        read.add(3, new ReadResponse(new ReadMark(0, 1, 1), Digest.ZERO, Optional.of(value(1))));
         assertEquals(Next.WAIT, read.next());
-        read.add(2, new Answer(new ReadMark(0, 1, 1), Digest.of(value(1)), Optional.empty()));
+        read.add(2, new ReadResponse(new ReadMark(0, 1, 1), Digest.of(value(1)), Optional.empty()));
         read.add(3, answer(1, 1));
         assertTrue(read.result().isPresent());
     }

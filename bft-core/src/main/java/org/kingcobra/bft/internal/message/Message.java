@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
@@ -241,7 +241,7 @@ public sealed interface Message {
      * @param body an encoded {@link StopDataBody}, kept and verified as received
      */
     record SignedStopData(Vote vote, ByteString body) {
-        int replica() {
+        public int replica() {
             return vote.replica();
         }
 

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -18,22 +19,6 @@ import org.kingcobra.bft.model.GroupSize;
  * smallest report is not below any of them, and the result must be at least that new.
  */
 public final class FastRead {
-    /**
-     * What a replica says.
-     *
-     * @param mark how it stands, so that the client can judge how old the result is
-     * @param digest of the result
-     * @param result the bytes, unless another replica is to give them
-     */
-    public record Answer(ReadMark mark, Digest digest, Optional<ByteString> result) {
-        public static Answer of(ReadMark mark, ByteString result) {
-            return new Answer(mark, Digest.of(result), Optional.of(result));
-        }
-
-        boolean isSound() {
-            return result.filter(bytes -> !Digest.of(bytes).equals(digest)).isEmpty();
-        }
-    }
 
     /** What the client does next. */
     public enum Next {
@@ -51,7 +36,7 @@ public final class FastRead {
     private final List<Integer> voters;
     private long membership;
     /** Of any membership. */
-    private final TreeMap<Integer, Answer> newest = new TreeMap<>();
+    private final TreeMap<Integer, ReadResponse> newest = new TreeMap<>();
     /** Of each replica what its first answer said: later ones would let new commands push the minimum up for ever. */
     private final TreeMap<Integer, Long> accepted = new TreeMap<>();
 
@@ -68,7 +53,7 @@ public final class FastRead {
     }
 
     /** Counts what a replica signed or an authenticated link brought; its last answer counts, once. */
-    public void add(int replica, Answer answer) {
+    public void add(int replica, ReadResponse answer) {
         checkArgument(voters.contains(replica), "expected a seat of %s, got %s", voters, replica);
         if (answer.isSound()) {
             newest.put(replica, answer);
@@ -92,7 +77,7 @@ public final class FastRead {
         }
     }
 
-    private void count(int replica, Answer answer) {
+    private void count(int replica, ReadResponse answer) {
         if (answer.mark().membership() == membership) {
             accepted.putIfAbsent(replica, answer.mark().accepted());
         }
@@ -103,7 +88,7 @@ public final class FastRead {
         return membership;
     }
 
-    private Collection<Answer> counted() {
+    private Collection<ReadResponse> counted() {
         return newest.values().stream()
                 .filter(answer -> answer.mark().membership() == membership)
                 .toList();
@@ -114,7 +99,7 @@ public final class FastRead {
         long minimum = minimum();
         return voters.stream()
                 .filter(replica -> Optional.ofNullable(newest.get(replica))
-                        .map(Answer::mark)
+                        .map(ReadResponse::mark)
                         .filter(mark -> mark.membership() == membership && mark.executed() >= minimum)
                         .isEmpty())
                 .toList();
@@ -161,13 +146,4 @@ public final class FastRead {
                 .flatMap(answer -> answer.result().stream())
                 .findFirst();
     }
-
-    /**
-     * What a replica says about itself with the answer to a fast read (rule 15).
-     *
-     * @param membership under which it answers
-     * @param accepted the highest sequence for which it has sent an ACCEPT, or has executed
-     * @param executed the last sequence whose effects the answer shows
-     */
-    public record ReadMark(long membership, long accepted, long executed) {}
 }

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -112,7 +112,7 @@ public final class Membership {
         return otherId == id ? this : new Membership(chain, history, Term.of(otherId), signatures);
     }
 
-    Membership of(Roster roster) {
+    public Membership of(Roster roster) {
         return new Membership(
                 chain, history, new Term(roster.membership(), roster.configuredAt(), roster.skipped()), signatures);
     }
@@ -153,7 +153,7 @@ public final class Membership {
                 && certificate.isValid(numbered(other), kind);
     }
 
-    Configuration configuration() {
+    public Configuration configuration() {
         return configuration;
     }
 
@@ -179,7 +179,7 @@ public final class Membership {
      * The regency here that continues one of an earlier membership. It has the same leader, or else the next eligible voter.
      * The number of completed rounds is kept, so a later regency never maps to an earlier one.
      */
-    long continuing(Membership earlier, long regency) {
+    public long continuing(Membership earlier, long regency) {
         int leader = earlier.leader(regency);
         long before = leaders.stream().filter(replicaId -> replicaId < leader).count();
         return regency / earlier.leaders.size() * leaders.size() + before;
@@ -190,11 +190,11 @@ public final class Membership {
     }
 
     /** Whether it is the key of one of the replicas. */
-    boolean isOf(ClientId client) {
+    public boolean isOf(ClientId client) {
         return configuration.replicaIdOf(client) >= 0;
     }
 
-    boolean isSeat(int replica) {
+    public boolean isSeat(int replica) {
         return knows(id) && configuration.votes(replica);
     }
 
@@ -202,7 +202,7 @@ public final class Membership {
      * Whether the seat votes, and its link has the same key. Links follow the newest known configuration. A seat that it
      * has removed keeps the link of the one before.
      */
-    boolean isLinkedVoter(int replica) {
+    public boolean isLinkedVoter(int replica) {
         Configuration newest = chain.newest();
         if (newest.number() == configuration.number()) {
             return isSeat(replica);
@@ -232,12 +232,12 @@ public final class Membership {
     }
 
     /** Whether every signer that it names has a seat. This bounds its size. */
-    boolean mayHaveMade(Certificate certificate) {
+    public boolean mayHaveMade(Certificate certificate) {
         return certificate.signatures().keySet().stream().allMatch(this::isSeat);
     }
 
-    /** Whether Q signatures of the certificate are valid. It may hold invalid ones besides ({@link VoteBox}). */
-    boolean isSignedByQuorum(Certificate certificate) {
+    /** Whether Q signatures of the certificate are valid. It may hold invalid ones besides . */
+    public boolean isSignedByQuorum(Certificate certificate) {
         Digest statement = signed(certificate.kind(), certificate.slot(), certificate.digest());
         int lacking = size.quorum();
         int spare = certificate.signatures().size() - lacking;

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
@@ -45,7 +45,7 @@ public final class Batch {
     }
 
     /** Of envelopes whose digests were worked out already. */
-    static Batch of(List<ByteString> envelopes, List<Digest> digests) {
+    public static Batch of(List<ByteString> envelopes, List<Digest> digests) {
         return new Batch(ImmutableList.copyOf(envelopes), ImmutableList.copyOf(digests));
     }
 
@@ -78,13 +78,6 @@ public final class Batch {
     /** All envelopes together. */
     public long bytes() {
         return bytes;
-    }
-
-    /** Whether it keeps within the group's limits. One envelope alone is bound by the limit for envelopes only. */
-    boolean fits(OrderSettings settings, Validation validation) {
-        return envelopes.size() <= settings.batchEnvelopesMax()
-                && envelopes.stream().allMatch(validation::isWithinSize)
-                && (envelopes.size() <= 1 || bytes <= settings.batchBytesMax());
     }
 
     public Digest digest() {

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.order;
+package org.kingcobra.bft.internal.message;
 
 /** One replica's unsigned report of the regency that it has installed, and of that regency's leader (rule 23). */
 public record LeaderHint(long membership, long regency, int leader) {
