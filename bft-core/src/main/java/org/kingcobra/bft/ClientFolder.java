@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.kingcobra.bft.model.FolderLock;
+import org.kingcobra.bft.internal.util.FolderLock;
 
 /**
  * A client's memory in a folder of its own. Each entry is synchronized to the device before it counts as written, and has a checksum: what

@@ -5,10 +5,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
-import org.kingcobra.bft.crypto.SigningKey;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.util.JdkProvider;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.JdkProvider;
 
 /** Makes identities. */
 public final class Identities {
@@ -30,13 +30,13 @@ public final class Identities {
     public static Identity generate() {
         byte[] seed = new byte[SEED_BYTES];
         RANDOM.nextBytes(seed);
-        return new SigningKey(seed);
+        return Ed25519.identity(seed);
     }
 
     /** The identity that a private seed of 32 bytes stands for; equal seeds give equal identities. */
     public static Identity fromSeed(ByteString seed) {
         checkArgument(seed.size() == SEED_BYTES, "expected a seed of %s bytes, got %s", SEED_BYTES, seed.size());
-        return new SigningKey(seed.toByteArray());
+        return Ed25519.identity(seed.toByteArray());
     }
 
     /** An identity that everybody can derive from its name: for tests and demonstrations only. */

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.kingcobra.bft.model.FolderLock;
+import org.kingcobra.bft.internal.util.FolderLock;
 import org.kingcobra.testing.WithoutTests;
 
 /** The package table, held by a test: who may touch the world outside, and who may know whom. */

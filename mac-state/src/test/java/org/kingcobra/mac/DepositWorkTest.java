@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
@@ -19,8 +20,8 @@ class DepositWorkTest {
     private final StateSpace space = new StateSpace("ledger", journal);
     private final LedgerState state =
             new LedgerState(new LedgerConfiguration(Cast.MINT.id(), COINS, List.of(1L)), space);
-    private final Escrows escrows = (Escrows)
-            Services.define(space, service -> new Escrows(state, service)).implementation();
+    private final Escrows escrows =
+            (Escrows) ((Dispatcher) Services.define(space, service -> new Escrows(state, service))).implementation();
 
     private List<Long> lock(int onlyCoin, long steps) {
         for (int coin = 1; coin <= COINS; coin++) {

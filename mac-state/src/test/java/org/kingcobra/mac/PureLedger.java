@@ -7,7 +7,6 @@ import java.util.OptionalInt;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
@@ -17,6 +16,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
@@ -74,7 +74,7 @@ final class PureLedger {
     PureLedger(LedgerConfiguration configuration, TransferRule.Factory rules) {
         this.configuration = configuration;
         this.rules = rules;
-        dispatcher = Services.define(space, service -> new Ledger(configuration, service, rules));
+        dispatcher = (Dispatcher) Services.define(space, service -> new Ledger(configuration, service, rules));
         ledger = (Ledger) dispatcher.implementation();
         space.enter(Mount.FIRST_VERSION, space.seal());
         journal.commit();

@@ -6,7 +6,6 @@ import java.util.List;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
-import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -14,6 +13,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Journal;
@@ -41,8 +41,8 @@ public final class LoneLedger {
     private final ClientId[] people = new ClientId[RandomTransfers.PEOPLE];
     private final Journal journal = new Journal();
     private final StateSpace space = new StateSpace(Ledger.NAME, journal);
-    private final Dispatcher ledger =
-            Services.define(space, service -> new Ledger(LedgerConfiguration.usual(MINT, Long.MAX_VALUE), service));
+    private final Dispatcher ledger = (Dispatcher) Services.define(
+            space, service -> new Ledger(LedgerConfiguration.usual(MINT, Long.MAX_VALUE), service));
     private final RandomTransfers source;
     private final List<Ordered> batch = new ArrayList<>();
     private final int coins;

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.kingcobra.bft.crypto.SignatureProvider.BouncyCastleProvider;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +45,15 @@ public final class Ed25519 implements SignatureCheck {
     /** The scheme on the fastest provider that this machine has. */
     public static Ed25519 fastest() {
         return FASTEST;
+    }
+
+    /**
+     * The identity with this private seed. {@code Identities} is the usual way to get one.
+     *
+     * @throws IllegalArgumentException unless the seed has 32 bytes
+     */
+    public static Identity identity(byte[] seed) {
+        return new SigningKey(seed);
     }
 
     private static Ed25519 fastestHere() {

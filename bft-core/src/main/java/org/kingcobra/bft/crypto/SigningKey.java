@@ -7,11 +7,11 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 
 /** An identity whose private Ed25519 seed is in this process. */
-public final class SigningKey implements Identity {
+final class SigningKey implements Identity {
     private final byte[] seed;
     private final ClientId id;
 
-    public SigningKey(byte[] seed) {
+    SigningKey(byte[] seed) {
         checkArgument(seed.length == SignatureRule.KEY_BYTES, "expected a seed of 32 bytes, got %s", seed.length);
         this.seed = seed.clone();
         this.id = new ClientId(ByteString.copyFrom(Ed25519.publicKeyOf(seed)));

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.util.ByteStrings;
 
 /**
  * Who somebody is: their Ed25519 public key, 32 bytes. Everybody who can sign is one of these: participants, sensors, arbiters,

@@ -12,6 +12,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.util.ByteStrings;
+import org.kingcobra.bft.internal.util.JdkProvider;
 
 /** A SHA-256. */
 public record Digest(ByteString bytes) implements Comparable<Digest> {

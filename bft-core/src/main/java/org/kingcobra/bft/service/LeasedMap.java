@@ -4,8 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.kingcobra.bft.internal.typed.SortKey;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.schema.SortKey;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.Leases.Admission;
 

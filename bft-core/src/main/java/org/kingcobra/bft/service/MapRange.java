@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.schema.SortKey;
+import org.kingcobra.bft.internal.typed.SortKey;
 import org.kingcobra.bft.service.ServiceMap.Stored;
 
 /**

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -57,7 +57,7 @@ public final class Services {
     }
 
     /** Makes one replica's instance of a service, with its state in a space. */
-    public static Dispatcher define(StateSpace space, Function<Definition, ?> factory) {
+    public static Service define(StateSpace space, Function<Definition, ?> factory) {
         return new TypedService(space, factory);
     }
 

@@ -52,7 +52,7 @@ public final class Archive {
     }
 
     /** Moves the tiles that are due to the store. It must be called between commands only. */
-    void commit() {
+    public void commit() {
         logs.forEach(MerkleLog::commit);
     }
 

@@ -11,7 +11,7 @@ import org.kingcobra.bft.model.Digest;
  * out moves the next borders alone, so that what two states have in common falls into equal chunks (content-defined chunking
  * by a gear sum: Xia et al., <i>FastCDC</i>, USENIX ATC 2016).
  */
-public final class ContentChunker {
+final class ContentChunker {
     /** So many bytes before a border decide: with each further one, those before it move up by a bit and at last out. */
     private static final int WINDOW_BYTES = Long.SIZE;
 
@@ -23,7 +23,7 @@ public final class ContentChunker {
     private ContentChunker() {}
 
     /** Pieces of this size on average, of half of it at least except the last, of twice at most. */
-    public static List<ByteString> cut(ByteString whole, int aboutBytes) {
+    static List<ByteString> cut(ByteString whole, int aboutBytes) {
         List<ByteString> chunks = new ArrayList<>();
         ByteBuffer bytes = whole.asReadOnlyByteBuffer();
         int from = 0;

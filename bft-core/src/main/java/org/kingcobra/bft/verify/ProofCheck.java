@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.HostCommand;
@@ -32,7 +33,6 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Wire;
 import org.kingcobra.bft.verify.Proven.Culprit;
 import org.kingcobra.bft.verify.Proven.Signers;
 

@@ -16,6 +16,7 @@ import net.jqwik.api.From;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
+import org.kingcobra.bft.internal.util.ByteStrings;
 
 /** A digest is the SHA-256 of what was added, however it was cut and wherever it lies. */
 class DigestProperties {

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.internal.util.JdkProvider;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.bft.model.JdkProvider;
 
 /** The artifact's configuration, in memory. */
 final class ArtifactSettings {

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.model.Wire;
 
 /**
  * What a replica says that an envelope came to.

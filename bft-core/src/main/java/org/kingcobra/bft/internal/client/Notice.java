@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.model.Wire;
 
 /** An unsigned message from one replica to a client. The link authenticates it, so it is no evidence. */
 public sealed interface Notice {

@@ -17,10 +17,10 @@ import org.kingcobra.bft.internal.client.ReplyCollector.Position;
 import org.kingcobra.bft.internal.client.ReplyCollector.ReplicaAnswer;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.bft.model.Wire;
 
 /** What each replica told in answer to one question, in the order in which it told it. Signatures are checked when asked for. */
 public final class ReceivedAnswers {

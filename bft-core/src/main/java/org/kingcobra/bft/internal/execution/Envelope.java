@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.model.ByteStrings;
+import org.kingcobra.bft.internal.util.ByteStrings;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;

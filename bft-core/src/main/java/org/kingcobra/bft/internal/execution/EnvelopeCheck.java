@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
@@ -18,7 +19,6 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.model.Wire;
 
 /**
  * Checks that bytes are an envelope of this group, signed by the client that it names (rules 2 and 3). Any bytes yield

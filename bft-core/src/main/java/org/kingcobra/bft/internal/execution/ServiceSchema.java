@@ -13,10 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Dispatcher;
-import org.kingcobra.bft.Dispatcher.Fingerprint;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.typed.Dispatcher.Fingerprint;
 import org.kingcobra.bft.internal.wire.FingerprintProto;
 
 /**

@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
-import org.kingcobra.bft.model.ByteStrings;
+import org.kingcobra.bft.internal.util.ByteStrings;
 
 /**
  * What files are made of: magic, kind, length, position, the checksum of the frame before, its own checksum, payload. A

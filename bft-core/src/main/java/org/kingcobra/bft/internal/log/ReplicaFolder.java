@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.model.FolderLock;
+import org.kingcobra.bft.internal.util.FolderLock;
 
 /** A replica's folder, locked while it is open. One thread writes. */
 final class ReplicaFolder implements Closeable {

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.message;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AcceptedProto;
 import org.kingcobra.bft.internal.wire.DecidedProto;
 import org.kingcobra.bft.internal.wire.ExecutedProto;
@@ -10,7 +11,6 @@ import org.kingcobra.bft.internal.wire.LogRecordProto;
 import org.kingcobra.bft.internal.wire.WroteProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.bft.model.Wire;
 
 /** Log records as bytes. Decoding is total: a record, or nothing. */
 public final class LogRecordCodec {

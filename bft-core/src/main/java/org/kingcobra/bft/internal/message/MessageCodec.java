@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.DecidedProto;
 import org.kingcobra.bft.internal.wire.EquivocationProto;
@@ -22,7 +23,6 @@ import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.internal.wire.SuspectProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.bft.model.Wire;
 
 /** Messages, certificates and evidence as bytes. Decoding is total: a value, or nothing. */
 public final class MessageCodec {

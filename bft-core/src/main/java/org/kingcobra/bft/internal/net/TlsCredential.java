@@ -35,10 +35,10 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.util.JdkProvider;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.JdkProvider;
 
 /**
  * A TLS key with its certificate. An Ed25519 identity signs the key, the validity and the group id. The certificate

@@ -34,6 +34,7 @@ import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -46,7 +47,6 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.Wire;
 
 /** An application's links to a group: for one client, or for one question about the group's status. */
 final class ClientEndpoint extends RemoteGroup implements TransportHandler, AutoCloseable {

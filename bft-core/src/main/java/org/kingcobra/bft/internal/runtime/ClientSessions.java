@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkEvent;
@@ -30,7 +31,6 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.model.Wire;
 
 /** The clients that are connected to one replica. It runs on the transport's event loop. */
 final class ClientSessions {

@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkBusy;
 import org.kingcobra.bft.internal.wire.LinkChainHead;
@@ -29,7 +30,6 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.bft.model.Wire;
 
 /** The payloads of link.proto. A decoder throws {@link InvalidProtocolBufferException} for any bytes that are malformed. */
 public final class LinkCodec {

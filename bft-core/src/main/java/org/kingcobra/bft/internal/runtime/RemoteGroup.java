@@ -32,6 +32,7 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -42,7 +43,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.model.Wire;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

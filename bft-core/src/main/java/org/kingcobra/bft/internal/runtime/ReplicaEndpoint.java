@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.replica.BootToken;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -41,7 +42,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.bft.model.Wire;
 
 /** Joins a {@link SmartReplica} to its transport: to its peers, to its clients, and as a client of the group itself. */
 final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {

@@ -13,10 +13,10 @@ import org.kingcobra.bft.Client.Subscription;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.model.Wire;
 
 /** Events of one topic, each accepted on f+1 signed copies and handed on in order of number. */
 final class TopicSubscription implements Subscription {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AskChunkProto;
 import org.kingcobra.bft.internal.wire.FoundChunkProto;
 import org.kingcobra.bft.internal.wire.FoundFileProto;
@@ -12,7 +13,6 @@ import org.kingcobra.bft.internal.wire.ManifestProto;
 import org.kingcobra.bft.internal.wire.NewestCheckpointProto;
 import org.kingcobra.bft.internal.wire.TransferMessageProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Wire;
 
 /** Messages as bytes. Decoding is total: a message, or nothing. */
 public final class TransferCodec {

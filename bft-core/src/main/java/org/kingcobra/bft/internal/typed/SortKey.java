@@ -1,4 +1,4 @@
-package org.kingcobra.bft.schema;
+package org.kingcobra.bft.internal.typed;
 
 import static java.util.Objects.requireNonNull;
 

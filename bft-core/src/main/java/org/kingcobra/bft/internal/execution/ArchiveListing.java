@@ -1,4 +1,4 @@
-package org.kingcobra.bft.state;
+package org.kingcobra.bft.internal.execution;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
@@ -9,6 +9,10 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.wire.CollectionSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.ReplicatedCollection;
 
 /**
  * The roots of an {@link Archive}'s top files, as pages of the state. A checkpoint certifies them in this way, so a backup

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.model;
+package org.kingcobra.bft.internal.util;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.model;
+package org.kingcobra.bft.internal.util;
 
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;

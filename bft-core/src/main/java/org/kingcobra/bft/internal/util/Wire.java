@@ -1,4 +1,4 @@
-package org.kingcobra.bft.model;
+package org.kingcobra.bft.internal.util;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;

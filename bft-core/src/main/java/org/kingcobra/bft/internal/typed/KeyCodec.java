@@ -1,4 +1,4 @@
-package org.kingcobra.bft.schema;
+package org.kingcobra.bft.internal.typed;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -10,6 +10,8 @@ import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.schema.Shape.Case;
 import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;

@@ -1,7 +1,13 @@
-package org.kingcobra.bft;
+package org.kingcobra.bft.internal.typed;
 
 import java.util.List;
 import java.util.Set;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
 import org.kingcobra.bft.schema.ApiSchema;
 
 /**

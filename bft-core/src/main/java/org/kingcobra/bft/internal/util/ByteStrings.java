@@ -1,4 +1,4 @@
-package org.kingcobra.bft.model;
+package org.kingcobra.bft.internal.util;
 
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
@@ -11,7 +11,7 @@ import java.util.List;
 /** What is done with byte strings on the hot path, without the copies and iterators of their own methods. */
 public final class ByteStrings {
     /** Up to this size, copying bytes costs less than visiting them in place. */
-    static final int COPIED_BYTES_MAX = 256;
+    public static final int COPIED_BYTES_MAX = 256;
 
     /** Takes bytes in order and keeps none of the arrays that it is shown, nor changes them. */
     public interface Sink {
