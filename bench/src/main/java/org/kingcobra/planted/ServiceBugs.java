@@ -75,7 +75,7 @@ final class ServiceBugs {
                         "validity-of-now",
                         "a batch is judged by the state of now, not by that of a window before it",
                         in(
-                                "HostValidation",
+                                "BatchValidation",
                                 "&& !host.get().wasSpentFor(sequence, valid))",
                                 "&& !host.get().isSpent(valid))")),
                 bug(

@@ -10,7 +10,7 @@ import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -64,7 +64,7 @@ public final class DirectClient implements Client {
 
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        return submit(HostCommands.TAG, HostCommands.read(service, query));
+        return submit(CoreCommands.TAG, CoreCommands.read(service, query));
     }
 
     @Override

@@ -3,8 +3,8 @@ package org.kingcobra.sim;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.kernel.SimClock;
@@ -63,9 +63,9 @@ final class ClockTeller {
     private void tell(ReplicaNode node, long reading) {
         lastOperation = Math.max(
                 lastOperation + 1, node.host().firstFreeOperation(identity().id()));
-        ByteString command = HostCommands.clockReading(reading);
+        ByteString command = CoreCommands.clockReading(reading);
         ByteString envelope = new EnvelopeSigner(group.parties().groupId(), identity())
-                .sign(lastOperation, lastOperation, List.of(new RequestedOperation(HostCommands.TAG, command)));
+                .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
         group.tell(watcher -> watcher.toldClock(group.nowMicros(), replicaId, reading));
         group.broadcast(replicaId, new SimMessage.Request(envelope));
         group.tell(watcher -> watcher.arrived(replicaId, envelope));

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -183,7 +183,7 @@ final class Parties {
     }
 
     boolean proves(Evidence evidence) {
-        return HostValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys));
+        return BatchValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys));
     }
 
     /** Whether the replica has signed the answer. */

@@ -9,8 +9,8 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
@@ -47,7 +47,7 @@ final class SimReplica {
     private final SimGroup group;
     private final int replicaId;
     private final SimClock clock;
-    private final HostValidation validation;
+    private final BatchValidation validation;
 
     private final SimDisk disk;
     private final ReplicaFormat format;
@@ -81,7 +81,7 @@ final class SimReplica {
         this.costs = new CostModel(loop::charge);
         this.teller = new ClockTeller(group, replicaId);
         this.replies = new ReplyRoute(group, replicaId, teller);
-        this.validation = new HostValidation(group.parties().envelopes(), () -> node().host());
+        this.validation = new BatchValidation(group.parties().envelopes(), () -> node().host());
     }
 
     /** Each start knows the genesis alone. */
@@ -98,7 +98,7 @@ final class SimReplica {
                 group.settings(),
                 TRANSFER,
                 () -> group.newHost(mounts),
-                host -> new ToldVerdicts(new HostValidation(group.parties().envelopes(), host), this::judged));
+                host -> new ToldVerdicts(new BatchValidation(group.parties().envelopes(), host), this::judged));
     }
 
     private void judged(Batch batch, long sequence, Verdict verdict) {

@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -135,7 +135,7 @@ final class SimReplicaIo implements ReplicaIo {
     public void rejoin(ByteString command, long operation) {
         ByteString envelope = new EnvelopeSigner(
                         group.parties().groupId(), group.parties().replica(replicaId))
-                .sign(operation, operation, List.of(new RequestedOperation(HostCommands.TAG, command)));
+                .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
         if (isAlive()) {
             group.broadcast(replicaId, new SimMessage.Request(envelope));
             if (group.deployment().reconfigures() || group.isUpgraded() || replica.takesPart()) {

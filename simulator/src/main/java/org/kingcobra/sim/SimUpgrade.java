@@ -14,9 +14,9 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Identity;
@@ -144,7 +144,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         operation = Math.max(operation + group.session().mounts().size(), host.firstFreeOperation(authority.id()));
         List<RequestedOperation> orders = group.session().mounts().stream()
                 .map(mount -> new RequestedOperation(
-                        HostCommands.TAG,
+                        CoreCommands.TAG,
                         AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
                                 .in(host.configurations().newest().number())))
                 .toList();
@@ -202,7 +202,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         Identity key = group.parties().replica(replicaId);
         long number = host.firstFreeOperation(key.id());
         RequestedOperation announcement =
-                new RequestedOperation(HostCommands.TAG, group.newHost(claimed).announcement());
+                new RequestedOperation(CoreCommands.TAG, group.newHost(claimed).announcement());
         group.broadcast(
                 replicaId,
                 new SimMessage.Request(new EnvelopeSigner(group.parties().groupId(), key)

@@ -13,9 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -258,7 +258,7 @@ final class ForkSchedule {
                 .sign(
                         operation,
                         operation,
-                        List.of(new RequestedOperation(HostCommands.TAG, HostCommands.rejoin(nonce))));
+                        List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(nonce))));
         IntStream.range(0, group.replicaCount())
                 .forEach(to -> deliver(replicaId, side, to, new SimMessage.Request(envelope)));
     }

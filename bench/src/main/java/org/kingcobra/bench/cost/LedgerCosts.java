@@ -16,7 +16,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -155,8 +155,8 @@ public final class LedgerCosts {
                 crowd(replica, 100_000);
                 return often(
                         BOB,
-                        HostCommands.TAG,
-                        HostCommands.read(
+                        CoreCommands.TAG,
+                        CoreCommands.read(
                                 NamedRequest.TAG,
                                 NamedRequest.payloadOf(new HopsAfter(COINS, HopReader.PAGE_HOPS_MAX))));
             })

@@ -23,7 +23,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.Since;
@@ -165,7 +165,7 @@ class TypedVerbsTest {
         ByteString payload = NamedRequest.payloadOf(new Describe(0));
         assertTrue(group.client("alice").execute(NamedRequest.TAG, payload).is(CoreStatus.UNKNOWN_REQUEST));
         assertTrue(group.client("alice")
-                .execute(HostCommands.TAG, HostCommands.read(NamedRequest.TAG, payload))
+                .execute(CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, payload))
                 .is(CoreStatus.UNKNOWN_REQUEST));
         assertEquals(
                 ByteString.EMPTY, group.client("alice").call(new Describe(-1)).bytes());

@@ -30,11 +30,11 @@ import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
@@ -245,7 +245,7 @@ public final class ServiceHarness {
 
     /** Brings agreed time to a later moment by an ordered clock reading. */
     public Reply advanceTo(long epochMicros) {
-        return execute(REPLICA, HostCommands.TAG, HostCommands.clockReading(epochMicros));
+        return execute(REPLICA, CoreCommands.TAG, CoreCommands.clockReading(epochMicros));
     }
 
     /** Lets agreed time pass, which fires the timers that fall due. It begins at the epoch. */
@@ -262,7 +262,7 @@ public final class ServiceHarness {
      */
     public void switchTo(int tag, int version) {
         ByteString announcement = host.announcementUpTo(each -> each == tag ? version : versionInForce(each));
-        execute(REPLICA, HostCommands.TAG, announcement).orThrow();
+        execute(REPLICA, CoreCommands.TAG, announcement).orThrow();
         checkArgument(
                 versionInForce(tag) == version,
                 "expected a later version of a mounted service, got version %s of tag %s",
@@ -393,7 +393,7 @@ public final class ServiceHarness {
 
         @Override
         public Receipt<ByteString> readReceipt(int service, ByteString query) {
-            return receipt(HostCommands.TAG, HostCommands.read(service, query));
+            return receipt(CoreCommands.TAG, CoreCommands.read(service, query));
         }
 
         @Override

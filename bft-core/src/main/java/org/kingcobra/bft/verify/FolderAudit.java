@@ -20,7 +20,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.LogOwner;
-import org.kingcobra.bft.internal.execution.HostValidation;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.log.VoteReader;
@@ -283,7 +283,7 @@ final class FolderAudit {
 
     private static FaultyVoter faulty(ClientId key, Evidence evidence, Membership keys) {
         ReplicaFault fault = new ReplicaFault(
-                HostValidation.kindOf(evidence), evidence.accused(), MessageCodec.encode(evidence, keys));
+                BatchValidation.kindOf(evidence), evidence.accused(), MessageCodec.encode(evidence, keys));
         return new FaultyVoter(key, evidence.slot().sequence(), evidence.slot().regency(), fault);
     }
 }

@@ -11,8 +11,8 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
@@ -143,7 +143,7 @@ public final class OfflineVerifier {
      * @param evidence as {@link org.kingcobra.bft.ReplicaFault#evidence()} holds it
      */
     public Optional<ClientId> convicted(ByteString evidence) {
-        return HostValidation.convicted(evidence, chain, signatures);
+        return BatchValidation.convicted(evidence, chain, signatures);
     }
 
     private Optional<SignedReplies.Verified> verified(SignedReply reply, Configuration keys) {

@@ -12,11 +12,11 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.execution.BatchEntry;
+import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -157,7 +157,7 @@ final class ProofCheck {
     private static Optional<RequestedOperation> query(RequestedOperation asked) {
         try {
             return Optional.of(
-                            asked.service() == HostCommands.TAG
+                            asked.service() == CoreCommands.TAG
                                     ? Wire.parse(HostCommand.getDefaultInstance(), asked.payload())
                                     : HostCommand.getDefaultInstance())
                     .filter(HostCommand::hasRead)
@@ -194,7 +194,7 @@ final class ProofCheck {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "its votes are damaged, are not signed by a replica of the group, or break no rule"));
         Evidence evidence = MessageCodec.decodeEvidence(part).orElseThrow();
-        ReplicaFault.Kind kind = HostValidation.kindOf(evidence);
+        ReplicaFault.Kind kind = BatchValidation.kindOf(evidence);
         return new Culprit(key, evidence.accused(), kind, evidence.slot().sequence());
     }
 

@@ -40,7 +40,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
@@ -334,9 +334,9 @@ class SocketAttacksIT {
                 ByteString.copyFromUtf8("junk"),
                 AuthorityCommands.remove(0, true).in(0),
                 AuthorityCommands.withdraw().in(0),
-                HostCommands.endorse(Digest.ZERO.bytes()),
-                HostCommands.clockReading(Long.MAX_VALUE))) {
-            assertFalse(group.client.execute(HostCommands.TAG, junk).effective());
+                CoreCommands.endorse(Digest.ZERO.bytes()),
+                CoreCommands.clockReading(Long.MAX_VALUE))) {
+            assertFalse(group.client.execute(CoreCommands.TAG, junk).effective());
         }
     }
 

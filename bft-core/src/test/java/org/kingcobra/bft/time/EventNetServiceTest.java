@@ -18,7 +18,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -180,9 +180,9 @@ class EventNetServiceTest {
             replica.executeTogether(ALICE, NamedRequest.TAG, damaged);
             replica.executeTogether(
                     ALICE,
-                    HostCommands.TAG,
+                    CoreCommands.TAG,
                     damaged.stream()
-                            .map(query -> HostCommands.read(NamedRequest.TAG, query))
+                            .map(query -> CoreCommands.read(NamedRequest.TAG, query))
                             .toList());
         }
         assertEquals(List.of(), replica.failures());

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
@@ -104,9 +104,9 @@ final class ExecutionFaults {
             if (readings < READINGS_MAX) {
                 readings++;
                 long micros = replicaId.random.pick(List.of(0L, 1L, 1L << 53, Long.MAX_VALUE, Long.MIN_VALUE, -1L));
-                ByteString reading = HostCommands.clockReading(micros);
+                ByteString reading = CoreCommands.clockReading(micros);
                 replicaId.place.request(
-                        signer.sign(readings, readings, List.of(new RequestedOperation(HostCommands.TAG, reading))));
+                        signer.sign(readings, readings, List.of(new RequestedOperation(CoreCommands.TAG, reading))));
             }
         }
     }

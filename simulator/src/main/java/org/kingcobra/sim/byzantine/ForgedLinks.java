@@ -5,8 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.TreeMap;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
@@ -100,9 +100,9 @@ final class ForgedLinks implements Misbehaviour {
         if (endorsements < ENDORSEMENTS_MAX && isAboutAChange(envelope)) {
             endorsements++;
             lastOperation = Math.max(lastOperation + 1, Limits.freshOperation(executed));
-            ByteString command = HostCommands.endorse(replicaId.place.identity().sign(chain().statement(invented())));
+            ByteString command = CoreCommands.endorse(replicaId.place.identity().sign(chain().statement(invented())));
             replicaId.place.request(new EnvelopeSigner(replicaId.place.group(), replicaId.place.identity())
-                    .sign(lastOperation, lastOperation, List.of(new RequestedOperation(HostCommands.TAG, command))));
+                    .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command))));
         }
     }
 
@@ -110,7 +110,7 @@ final class ForgedLinks implements Misbehaviour {
         try {
             ByteString body = SignedEnvelope.parseFrom(envelope).getBody();
             for (Operation operation : EnvelopeBody.parseFrom(body).getOperationsList()) {
-                if (operation.getService() == HostCommands.TAG) {
+                if (operation.getService() == CoreCommands.TAG) {
                     HostCommand command = HostCommand.parseFrom(operation.getPayload());
                     return command.hasAuthority() || command.hasEndorse();
                 }

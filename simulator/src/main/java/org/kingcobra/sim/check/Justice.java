@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Vote;
@@ -83,7 +83,7 @@ final class Justice implements Check {
         }
         checked = event.sequence();
         // Any client could submit an honest reply as evidence, so the host is asked about one for each batch.
-        unjudged.filter(told -> event.host().wouldConvict(HostCommands.accuseOfReply(told.reply(), 0)))
+        unjudged.filter(told -> event.host().wouldConvict(CoreCommands.accuseOfReply(told.reply(), 0)))
                 .ifPresent(told -> add(event, "a true reply would convict its signer", "replica " + told.replica()));
         unjudged = Optional.empty();
         FaultRecord record = event.host().faultRecord();

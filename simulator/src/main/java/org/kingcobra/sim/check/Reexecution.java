@@ -15,9 +15,9 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -200,13 +200,13 @@ final class Reexecution implements Check, Order {
 
         /** Until another change of the membership has taken effect. */
         private boolean isPutOff(RequestedOperation operation, Reply actual) {
-            return operation.service() == HostCommands.TAG && actual.is(CoreStatus.CHANGE_PENDING);
+            return operation.service() == CoreCommands.TAG && actual.is(CoreStatus.CHANGE_PENDING);
         }
 
         private Optional<Reply> execute(Envelope envelope, int index, Reply actual) {
             RequestedOperation operation = envelope.operations().get(index);
             int number = command++;
-            if (operation.service() == HostCommands.TAG) {
+            if (operation.service() == CoreCommands.TAG) {
                 readClock(envelope, index);
                 return Optional.empty();
             }

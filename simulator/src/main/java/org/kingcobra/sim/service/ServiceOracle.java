@@ -24,12 +24,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.wire.HostCommand;
@@ -178,7 +178,7 @@ final class ServiceOracle implements Check, ServiceView {
     private void afterOperation(OperationId id, RequestedOperation operation, Reply reply) {
         sequences.put(id, host().sequence());
         Supplier<String> step;
-        if (operation.service() != HostCommands.TAG) {
+        if (operation.service() != CoreCommands.TAG) {
             transcript.add(host().sequence(), id, operation, reply);
             step = () -> text.operation(operation) + " of " + text.client(id.client());
         } else if (host().agreedTimeMicros() != timeMicros) {
@@ -189,7 +189,7 @@ final class ServiceOracle implements Check, ServiceView {
             return;
         }
         timers = pendingTimers();
-        checkExceptions(step, operation.service() != HostCommands.TAG);
+        checkExceptions(step, operation.service() != CoreCommands.TAG);
         if (id.client().equals(ServiceWorkload.OPERATOR.id()) && setUpCount < setUpSize && host().hasServices()) {
             setUpCount++;
             if (!reply.effective()) {
@@ -343,7 +343,7 @@ final class ServiceOracle implements Check, ServiceView {
 
     private void advanceTo(long micros) {
         List<RequestedOperation> reading =
-                List.of(new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(micros)));
+                List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros)));
         lateReadings.clear();
         for (int replicaId : host().configuration().voters()) {
             ClientId key =

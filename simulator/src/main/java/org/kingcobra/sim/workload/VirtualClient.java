@@ -16,7 +16,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -71,7 +71,7 @@ final class VirtualClient implements Client {
 
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        return submit(HostCommands.TAG, HostCommands.read(service, query));
+        return submit(CoreCommands.TAG, CoreCommands.read(service, query));
     }
 
     @Override

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
@@ -191,7 +191,7 @@ class LeadershipTest {
                 .sign(
                         1,
                         1,
-                        List.of(new RequestedOperation(HostCommands.TAG, HostCommands.rejoin(Digest.ZERO.bytes()))));
+                        List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(Digest.ZERO.bytes()))));
         told.apply(1, rejoin);
         told.execute(1); // the first batch that the checks hear of
         long first = 2L + Told.SETTINGS.window();

@@ -15,12 +15,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Membership;
@@ -77,7 +77,8 @@ final class Told {
                             .toOptional()
                             .filter(signed -> signed.replica() == replica)
                             .isPresent(),
-                    evidence -> HostValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys)),
+                    evidence ->
+                            BatchValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys)),
                     () -> membership),
             Set.of(1),
             counted(),

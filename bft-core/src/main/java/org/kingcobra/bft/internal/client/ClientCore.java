@@ -22,8 +22,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.InFlight.OutgoingEnvelope;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.message.Routing;
@@ -515,12 +515,12 @@ public final class ClientCore<C> {
             return;
         }
         try {
-            ByteString command = HostCommands.accuseOfReply(
+            ByteString command = CoreCommands.accuseOfReply(
                     SignedReply.parseFrom(evidence), Math.min(ACCUSED_REPLY_BYTES_MAX, settings.envelopeBytes()));
 
             if (command.size() <= ACCUSED_REPLY_BYTES_MAX) { // A malformed attestation may have any size.
                 accusedMicros.put(accused.get(), kind, nowMicros);
-                add(new RequestedOperation(HostCommands.TAG, command), io.accuser());
+                add(new RequestedOperation(CoreCommands.TAG, command), io.accuser());
             }
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("expected a fault whose evidence is a reply", e);

@@ -6,10 +6,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
@@ -129,8 +130,8 @@ final class UnorderedReads<C> {
 
     private void order(Asked<C> read) {
         ByteString command =
-                HostCommands.read(read.operation().service(), read.operation().payload());
-        ordered.add(new Asked<>(new RequestedOperation(HostCommands.TAG, command), read.caller()));
+                CoreCommands.read(read.operation().service(), read.operation().payload());
+        ordered.add(new Asked<>(new RequestedOperation(CoreCommands.TAG, command), read.caller()));
     }
 
     long nextWakeMicros() {

@@ -82,7 +82,7 @@ final class BatchExecution {
                 envelope,
                 window,
                 index -> isReplica
-                                && HostCommands.isUnmetered(
+                                && CoreCommands.isUnmetered(
                                         envelope.operations().get(index))
                         ? runUnmetered(envelope, index)
                         : ofClient.apply(index));
@@ -166,8 +166,8 @@ final class BatchExecution {
 
     private Transition runGuarded(Ordered command, int tag) {
         CommandContext context = new CommandContext(parts, command);
-        if (tag == HostCommands.TAG) {
-            return guarded(HostState.NAME, context, () -> runHostCommand(command));
+        if (tag == CoreCommands.TAG) {
+            return guarded(CoreState.NAME, context, () -> runHostCommand(command));
         }
         Route route = parts.services().route(tag, command.payload());
         if (route.refusal().isPresent()) {

@@ -109,8 +109,8 @@ public final class BatchExecutor {
     private BatchExecutor(
             Genesis genesis, EnvelopeReader check, Release release, ExecutionLimits rules, SignatureCheck signatures) {
         Journal journal = new Journal(rules.pageBytes());
-        HostState state = new HostState(genesis, journal, rules);
-        HostCommands commands = new HostCommands(signatures, state, rules, this::query);
+        CoreState state = new CoreState(genesis, journal, rules);
+        CoreCommands commands = new CoreCommands(signatures, state, rules, this::query);
         MountedServices services = new MountedServices(release.mounts(), journal);
         parts = new Parts(rules, check, journal, state, commands, services, new ServiceFailure.Log());
         chainHead = genesis.groupId();
@@ -191,7 +191,7 @@ public final class BatchExecutor {
     public Optional<ByteString> toConfirm(ClientId voter) {
         ByteString convicted = Sanctions.encode(parts.state.convictions.convictedMembers());
         return parts.state.sanctions.lacksConfirmation(voter, convicted)
-                ? Optional.of(HostCommands.confirmConvicted(convicted))
+                ? Optional.of(CoreCommands.confirmConvicted(convicted))
                 : Optional.empty();
     }
 
@@ -233,12 +233,12 @@ public final class BatchExecutor {
 
     /** The command by which a replica announces these mounts. */
     public ByteString announcement() {
-        return HostCommands.announce(parts.services.ranges());
+        return CoreCommands.announce(parts.services.ranges());
     }
 
     /** As {@link #announcement()}, as if the code had no later version of each service than the function names for its tag. */
     public ByteString announcementUpTo(IntUnaryOperator versionByTag) {
-        return HostCommands.announce(ranges().stream()
+        return CoreCommands.announce(ranges().stream()
                 .map(own -> own.upTo(versionByTag.applyAsInt(own.tag())))
                 .toList());
     }
@@ -359,7 +359,7 @@ public final class BatchExecutor {
 
     @SuppressWarnings("IllegalCatch") // the boundary to services that others write
     private Reply query(int tag, ByteString query) {
-        if (tag == HostCommands.TAG) {
+        if (tag == CoreCommands.TAG) {
             return parts.commands.query(query);
         }
         MountedServices.Route route = parts.services.route(tag, query);
@@ -532,7 +532,7 @@ public final class BatchExecutor {
      */
     public StateImage handOver(Genesis successor, ExecutionLimits rules, long first) {
         parts.journal.work().start(Long.MAX_VALUE);
-        HostState next = new HostState(successor, parts.journal, rules);
+        CoreState next = new CoreState(successor, parts.journal, rules);
         next.inherit(parts.state, Limits.operationMax(sequence));
         FrozenState state = new FrozenState(
                 first, Digest.hasher().add(successor.groupId()).add(chainHead).digest());
@@ -551,8 +551,8 @@ public final class BatchExecutor {
             ExecutionLimits rules,
             EnvelopeReader check,
             Journal journal,
-            HostState state,
-            HostCommands commands,
+            CoreState state,
+            CoreCommands commands,
             MountedServices services,
             ServiceFailure.Log failures) {
         boolean permits(ClientId client) {

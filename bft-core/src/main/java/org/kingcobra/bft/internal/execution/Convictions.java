@@ -95,7 +95,7 @@ final class Convictions {
         if (!MessageCodec.historyOf(bytes, chain.groupId()).equals(Optional.of(history))) {
             return Decoded.invalid("expected votes of this history");
         }
-        Optional<ClientId> key = HostValidation.convicted(bytes, chain, signatures);
+        Optional<ClientId> key = BatchValidation.convicted(bytes, chain, signatures);
         if (key.isEmpty()) {
             return Decoded.invalid("expected signed votes that no correct replica casts");
         }
@@ -103,7 +103,7 @@ final class Convictions {
         return Decoded.valid(new Charge(
                 votes.accused(),
                 key.get(),
-                HostValidation.kindOf(votes),
+                BatchValidation.kindOf(votes),
                 votes.slot().sequence(),
                 bytes));
     }

@@ -83,7 +83,7 @@ final class EnvelopeExecution {
 
     private boolean isPutOff(int index, Reply reply) {
         boolean isChangePending =
-                envelope.operations().get(index).service() == HostCommands.TAG && reply.is(CoreStatus.CHANGE_PENDING);
+                envelope.operations().get(index).service() == CoreCommands.TAG && reply.is(CoreStatus.CHANGE_PENDING);
         return isChangePending || isPutOff(reply);
     }
 

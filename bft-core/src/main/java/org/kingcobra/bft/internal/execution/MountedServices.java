@@ -68,7 +68,7 @@ final class MountedServices {
         List<Mount> ordered = new ArrayList<>(mounts);
         ordered.sort(Comparator.comparingInt(Mount::tag));
         TreeMap<Integer, Mounted> byTag = new TreeMap<>();
-        Set<String> names = new TreeSet<>(List.of(HostState.NAME));
+        Set<String> names = new TreeSet<>(List.of(CoreState.NAME));
         for (Mount mount : ordered) {
             checkArgument(!byTag.containsKey(mount.tag()), "two services are mounted under tag %s", mount.tag());
             checkArgument(names.add(mount.name()), "two services are named %s", mount.name());

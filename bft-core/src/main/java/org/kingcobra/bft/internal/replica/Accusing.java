@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderingReplica;
@@ -48,7 +48,7 @@ final class Accusing {
 
     /** On proof against a peer: keep it until the group has executed it. */
     void report(Evidence evidence) {
-        ByteString command = HostCommands.accuseOfVotes(MessageCodec.encode(evidence, order.membership()));
+        ByteString command = CoreCommands.accuseOfVotes(MessageCodec.encode(evidence, order.membership()));
         if (command.size() <= Limits.ACCUSATION_BYTES_MAX
                 && validation.isWithinSize(command.concat(ENVELOPE_OVERHEAD))) {
             accusations.putIfAbsent(evidence.accused(), command);
@@ -81,7 +81,7 @@ final class Accusing {
                 .filter(unused -> mustConfirm)
                 .or(() -> accusations.values().stream().findFirst())
                 .or(() -> nowMicros >= takeOverMicros
-                        ? Optional.of(HostCommands.takeOver(host.sequence()))
+                        ? Optional.of(CoreCommands.takeOver(host.sequence()))
                         : Optional.empty());
         wakeMicros = nowMicros + periodMicros;
         if (command.isPresent()) {

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
@@ -158,7 +158,7 @@ final class Reconfiguring {
             hasConsented = lacksConsent;
             Digest statement = chain().statement(next.get());
             around.rejoin(
-                    HostCommands.endorse(hasConsented ? statement.bytes() : identity.sign(statement)),
+                    CoreCommands.endorse(hasConsented ? statement.bytes() : identity.sign(statement)),
                     host.firstFreeOperation(identity.id()));
         }
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
@@ -422,7 +422,7 @@ public final class ReplicaNode {
         @Override
         public void rejoin(Effect.Rejoin effect) {
             around.rejoin(
-                    HostCommands.rejoin(effect.nonce().bytes()),
+                    CoreCommands.rejoin(effect.nonce().bytes()),
                     host().firstFreeOperation(parts.replica().identity().id()));
         }
 

@@ -39,7 +39,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.runtime.Completions.Awaited;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
@@ -363,7 +363,7 @@ final class GroupClient implements Client, ReplySink {
 
     @Override
     public Receipt<ByteString> readReceipt(int service, ByteString query) {
-        RequestedOperation ordered = new RequestedOperation(HostCommands.TAG, HostCommands.read(service, query));
+        RequestedOperation ordered = new RequestedOperation(CoreCommands.TAG, CoreCommands.read(service, query));
         for (int tries = 1; ; tries++) {
             try {
                 return gather(ordered, options.timeoutMillis() / QUERY_RECEIPT_TRIES);

@@ -42,7 +42,7 @@ import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -272,7 +272,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     private void markStart() {
         try {
-            var unused = replica.submitAsReplica(HostCommands.started(endpoint.session));
+            var unused = replica.submitAsReplica(CoreCommands.started(endpoint.session));
         } catch (ClientException e) {
             LOG.debug("replica {} ended before it could mark its start", id());
         }

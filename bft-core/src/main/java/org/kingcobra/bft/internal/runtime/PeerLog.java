@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
-import org.kingcobra.bft.internal.execution.HostValidation;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -64,7 +64,7 @@ final class PeerLog {
     }
 
     static ReplicaFault fault(Evidence evidence, ByteString encoded) {
-        return new ReplicaFault(HostValidation.kindOf(evidence), evidence.accused(), encoded);
+        return new ReplicaFault(BatchValidation.kindOf(evidence), evidence.accused(), encoded);
     }
 
     /** The key that one of these proofs is against. Its seat may have had several. */

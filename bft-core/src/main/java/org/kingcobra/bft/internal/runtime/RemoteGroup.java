@@ -27,7 +27,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
-import org.kingcobra.bft.internal.execution.HostValidation;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
@@ -210,7 +210,7 @@ abstract class RemoteGroup implements GroupAccess {
 
     /** Keeps the first proof against each key. Evidence that proves nothing is a malformed frame. */
     final void judge(ByteString evidence) throws InvalidProtocolBufferException {
-        ClientId convicted = HostValidation.convicted(evidence, chain, signatures())
+        ClientId convicted = BatchValidation.convicted(evidence, chain, signatures())
                 .orElseThrow(() -> new InvalidProtocolBufferException("expected evidence that convicts a replica"));
         if (chain.newest().replicaIdOf(convicted) < 0) {
             return; // A retired key may sign anything, and its seat may have a successor.

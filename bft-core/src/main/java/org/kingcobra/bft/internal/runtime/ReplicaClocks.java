@@ -15,7 +15,7 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.StateTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,7 +109,7 @@ final class ReplicaClocks {
     }
 
     List<CompletableFuture<Reply>> tellNow() {
-        ByteString reading = HostCommands.clockReading(readClock());
+        ByteString reading = CoreCommands.clockReading(readClock());
         return replicas.stream()
                 .filter(ReplicaShell::isRunning)
                 .map(replica -> replica.submitAsReplica(reading))

@@ -25,10 +25,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FileDescriptors;
@@ -82,7 +82,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     private final RecallQuota recalls = new RecallQuota();
     private final Thread thread;
     private final CheckedEnvelopes envelopes;
-    private final HostValidation validation;
+    private final BatchValidation validation;
     private final ReplicaConfig parts;
 
     private final CountDownLatch handedOver = new CountDownLatch(1);
@@ -120,14 +120,14 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
                 setup.settings(),
                 TransferSettings.DEFAULT,
                 newHost,
-                host -> new HostValidation(envelopes, host));
+                host -> new BatchValidation(envelopes, host));
         Boot start = disk.start(parts);
         long known = start.highestSequence();
         shell.goesOnAfter(known == 0 ? 0 : known + 1);
         shell.monitor.reached(StateTime.of(start.host()));
         start.repairs().forEach(this::damaged);
         node = new ReplicaNode(parts, this, start);
-        validation = new HostValidation(envelopes, () -> node.host());
+        validation = new BatchValidation(envelopes, () -> node.host());
     }
 
     static long nowMicros() {

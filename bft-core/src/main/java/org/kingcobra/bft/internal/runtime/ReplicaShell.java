@@ -15,8 +15,8 @@ import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -81,7 +81,7 @@ abstract class ReplicaShell {
     final CompletableFuture<Reply> submitAsReplica(ByteString hostCommand) {
         GroupClient own = client;
         checkState(own != null, "replica %s has no client yet", replicaId);
-        return own.submit(HostCommands.TAG, hostCommand);
+        return own.submit(CoreCommands.TAG, hostCommand);
     }
 
     /** Looks at its state between two batches; the view must neither change nor keep it. */

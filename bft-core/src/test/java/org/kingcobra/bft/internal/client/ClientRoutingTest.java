@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
@@ -192,7 +192,7 @@ class ClientRoutingTest {
         assertTrue(isAnswered());
         assertTrue(effects.stream()
                 .anyMatch(effect -> effect instanceof ClientEffect.Send<String> send
-                        && send.operations().get(0).service() == HostCommands.TAG));
+                        && send.operations().get(0).service() == CoreCommands.TAG));
     }
 
     @Test

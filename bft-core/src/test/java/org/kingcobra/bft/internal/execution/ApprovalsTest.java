@@ -10,10 +10,10 @@ import static org.kingcobra.bft.CoreStatus.CONFIGURATION_CHANGED;
 import static org.kingcobra.bft.CoreStatus.DONE;
 import static org.kingcobra.bft.CoreStatus.NOT_THE_AUTHORITY;
 import static org.kingcobra.bft.CoreStatus.RECONFIGURATION_REFUSED;
-import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
-import static org.kingcobra.bft.internal.execution.GovernedHost.GENESIS;
-import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
-import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.GENESIS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -42,7 +42,7 @@ class ApprovalsTest {
     private static final Command CLOSE = AuthorityCommands.serve(ClientPolicy.LISTED);
     private static final Command OPEN = AuthorityCommands.serve(ClientPolicy.OPEN);
 
-    private final GovernedHost group = new GovernedHost();
+    private final GovernedExecutor group = new GovernedExecutor();
 
     @BeforeEach
     void handOver() {
@@ -84,7 +84,7 @@ class ApprovalsTest {
     @Test
     void aCommandAndItsApprovalsEndWithTheConfigurationThatTheyName() {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
-        ByteString withheld = group.envelope(BEN, HostCommands.TAG, CLOSE.in(1));
+        ByteString withheld = group.envelope(BEN, CoreCommands.TAG, CLOSE.in(1));
         expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.move(0, "a:1")));
         assertEquals(Optional.empty(), group.host.toEndorse(KEYS.get(0).id()));
         expect(DONE, group.order(CAT, AuthorityCommands.move(0, "a:1")));
@@ -99,7 +99,7 @@ class ApprovalsTest {
     @Test
     void anApprovalEndsAfterADayOrWhenItIsRetracted() {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
-        KEYS.subList(0, 2).forEach(key -> group.order(key, HostCommands.clockReading(Approvals.LIFETIME_MICROS)));
+        KEYS.subList(0, 2).forEach(key -> group.order(key, CoreCommands.clockReading(Approvals.LIFETIME_MICROS)));
         expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));
         expect(DONE, group.order(BEN, AuthorityCommands.retract()));
         expect(APPROVAL_RECORDED, group.order(CAT, CLOSE));

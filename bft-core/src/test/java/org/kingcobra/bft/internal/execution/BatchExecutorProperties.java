@@ -39,9 +39,9 @@ class BatchExecutorProperties {
             }
             Identity who = CLIENTS.get(client);
             ByteString payload = kind < 3
-                    ? HostCommands.clockReading(value * 1_000L)
+                    ? CoreCommands.clockReading(value * 1_000L)
                     : ByteString.copyFromUtf8("abrx".charAt(value % 4) + " " + value);
-            RequestedOperation operation = new RequestedOperation(kind < 3 ? HostCommands.TAG : Register.TAG, payload);
+            RequestedOperation operation = new RequestedOperation(kind < 3 ? CoreCommands.TAG : Register.TAG, payload);
             return new EnvelopeSigner(GENESIS.groupId(), who)
                     .sign(number, Math.min(floor, number), List.of(operation, operation))
                     .toByteArray();

@@ -21,7 +21,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Status;
-import org.kingcobra.bft.internal.execution.HostState.EventNumbers;
+import org.kingcobra.bft.internal.execution.CoreState.EventNumbers;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -180,7 +180,7 @@ class BatchExecutorTest {
 
     @Test
     void onlyAReplicaCanTellTheTimeAndItNeverGoesBack() {
-        assertTrue(harness.execute(ALICE, HostCommands.TAG, HostCommands.clockReading(5))
+        assertTrue(harness.execute(ALICE, CoreCommands.TAG, CoreCommands.clockReading(5))
                 .is(CoreStatus.NOT_A_REPLICA));
         harness.advanceTo(1_000);
         assertEquals(1_000, harness.agreedTimeMicros());
@@ -201,7 +201,7 @@ class BatchExecutorTest {
     }
 
     private static RequestedOperation reading(long micros) {
-        return new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(micros));
+        return new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros));
     }
 
     @Test

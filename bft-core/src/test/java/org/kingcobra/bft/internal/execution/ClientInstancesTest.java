@@ -146,10 +146,10 @@ class ClientInstancesTest {
 
     @Test
     void aReplicaSignsAsInstanceZeroOnly() {
-        HostValidation validation =
-                new HostValidation(new CheckedEnvelopes(CHECK), () -> harness.unwrap(BatchExecutor.class));
+        BatchValidation validation =
+                new BatchValidation(new CheckedEnvelopes(CHECK), () -> harness.unwrap(BatchExecutor.class));
         List<RequestedOperation> reading =
-                List.of(new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(5)));
+                List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(5)));
         Identity replica = ServiceHarness.identity("replica 0");
         ByteString plain = new EnvelopeSigner(ServiceHarness.groupId(), replica, 0).sign(1, 1, reading);
         ByteString other = new EnvelopeSigner(ServiceHarness.groupId(), replica, 1).sign(1, 1, reading);

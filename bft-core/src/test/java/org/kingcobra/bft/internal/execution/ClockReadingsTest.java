@@ -34,7 +34,7 @@ class ClockReadingsTest {
                 .sign(
                         number,
                         number,
-                        List.of(new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(micros))));
+                        List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros))));
         host.apply(new DecidedBatch(host.sequence() + 1, List.of(envelope)));
     }
 

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
-import static org.kingcobra.bft.internal.execution.GovernedHost.GENESIS;
-import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
-import static org.kingcobra.bft.internal.execution.GovernedHost.WINDOW;
-import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.GENESIS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.WINDOW;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -43,10 +43,10 @@ import org.kingcobra.bft.verify.OfflineVerifier;
 class ConfigurationsTest {
     private static final Identity NEW = KEYS.get(4);
     private static final ByteString REJOIN =
-            HostCommands.rejoin(Digest.of(new byte[1]).bytes());
+            CoreCommands.rejoin(Digest.of(new byte[1]).bytes());
     private static final ConfigurationChain ROOT = ConfigurationChain.of(GENESIS);
 
-    private final GovernedHost group = new GovernedHost();
+    private final GovernedExecutor group = new GovernedExecutor();
 
     @Test
     void aChangeBeginsOneWindowAfterTheLastEndorsementOfAQuorum() throws MalformedStateException {
@@ -116,7 +116,7 @@ class ConfigurationsTest {
     void aLearnerVotesOnlyAfterItHasJoinedAndItsSeatCanBeUsedAgain() {
         group.change(AuthorityCommands.add(9, NEW.id(), ""));
         assertEquals(List.of(0, 1, 2, 3), group.host.configuration().voters());
-        expect(CoreStatus.NOT_A_REPLICA, group.order(NEW, HostCommands.clockReading(1)));
+        expect(CoreStatus.NOT_A_REPLICA, group.order(NEW, CoreCommands.clockReading(1)));
         group.order(NEW, REJOIN).orThrow();
         group.endorseAll();
         assertEquals(List.of(0, 1, 2, 3, 9), group.host.configuration().voters());
@@ -146,12 +146,12 @@ class ConfigurationsTest {
 
     @Test
     void theClockReadingOfAReplacedKeyNoLongerCounts() {
-        group.order(KEYS.get(0), HostCommands.clockReading(9_000));
-        group.order(KEYS.get(1), HostCommands.clockReading(10));
+        group.order(KEYS.get(0), CoreCommands.clockReading(9_000));
+        group.order(KEYS.get(1), CoreCommands.clockReading(10));
         group.change(AuthorityCommands.replace(0, NEW.id(), ""));
-        group.order(KEYS.get(2), HostCommands.clockReading(8_000));
+        group.order(KEYS.get(2), CoreCommands.clockReading(8_000));
         assertEquals(10, group.host.agreedTimeMicros());
-        group.order(NEW, HostCommands.clockReading(20));
+        group.order(NEW, CoreCommands.clockReading(20));
         assertEquals(20, group.host.agreedTimeMicros());
     }
 

@@ -3,10 +3,10 @@ package org.kingcobra.bft.internal.execution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
-import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
-import static org.kingcobra.bft.internal.execution.GovernedHost.WINDOW;
-import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.WINDOW;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -42,7 +42,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 /** Rules 20 and 21 on one host, with the voters 0 to 3 and the standbys 4 and 5. */
 class ConvictionsTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
-    private static final Genesis GENESIS = GovernedHost.GENESIS.withStandbys(
+    private static final Genesis GENESIS = GovernedExecutor.GENESIS.withStandbys(
             List.of(KEYS.get(4).id(), KEYS.get(5).id()));
     private static final Digest OTHER = Digest.of(ByteString.copyFromUtf8("other"));
     private static final ByteString LEAF = Leaf.newBuilder()
@@ -50,7 +50,7 @@ class ConvictionsTest {
             .build()
             .toByteString();
 
-    private final GovernedHost group = new GovernedHost(GENESIS);
+    private final GovernedExecutor group = new GovernedExecutor(GENESIS);
 
     private static SignedReply falseReply(int replica, long sequence, ByteString history) {
         return SignedReplies.alone(
@@ -80,11 +80,11 @@ class ConvictionsTest {
                 .inHistory(history);
         Vote first = signers.sign(replica, KEYS.get(replica), SignedKind.WRITE, signers.slot(0, 1), Digest.ZERO);
         Vote other = signers.sign(replica, KEYS.get(replica), SignedKind.WRITE, signers.slot(0, 1), second);
-        return HostCommands.accuseOfVotes(MessageCodec.encode(new Evidence.Equivocation(first, other), signers));
+        return CoreCommands.accuseOfVotes(MessageCodec.encode(new Evidence.Equivocation(first, other), signers));
     }
 
     private Reply accuse(SignedReply reply) {
-        return group.order(ALICE, HostCommands.accuseOfReply(reply, Limits.ACCUSATION_BYTES_MAX));
+        return group.order(ALICE, CoreCommands.accuseOfReply(reply, Limits.ACCUSATION_BYTES_MAX));
     }
 
     private void convict(int replica) {
@@ -106,7 +106,7 @@ class ConvictionsTest {
         for (int voter : voters) {
             group.order(
                             KEYS.get(voter),
-                            HostCommands.confirmConvicted(KEYS.get(replica).id().key()))
+                            CoreCommands.confirmConvicted(KEYS.get(replica).id().key()))
                     .orThrow();
         }
     }
@@ -118,7 +118,7 @@ class ConvictionsTest {
     }
 
     private Reply takeOver(int standby) {
-        return group.order(KEYS.get(standby), HostCommands.takeOver(group.host.sequence()));
+        return group.order(KEYS.get(standby), CoreCommands.takeOver(group.host.sequence()));
     }
 
     private List<Integer> skipped() {
@@ -158,7 +158,7 @@ class ConvictionsTest {
     @Test
     void theSignedRootAloneConvicts() {
         group.idle(1);
-        group.order(ALICE, HostCommands.accuseOfReply(falseReply(2, 1), 0)).orThrow();
+        group.order(ALICE, CoreCommands.accuseOfReply(falseReply(2, 1), 0)).orThrow();
         assertEquals(List.of(2), group.host.faultRecord().convictedVoters());
     }
 
@@ -203,7 +203,7 @@ class ConvictionsTest {
     @Test
     void anAccusationIsBoundedInSize() {
         ByteString large = ByteString.copyFrom(new byte[Limits.ACCUSATION_BYTES_MAX]);
-        assertRefused("at most", group.order(ALICE, HostCommands.accuseOfVotes(large)));
+        assertRefused("at most", group.order(ALICE, CoreCommands.accuseOfVotes(large)));
     }
 
     @Test
@@ -224,7 +224,7 @@ class ConvictionsTest {
                 CoreStatus.NOT_A_REPLICA,
                 group.order(
                         KEYS.get(4),
-                        HostCommands.confirmConvicted(KEYS.get(3).id().key())));
+                        CoreCommands.confirmConvicted(KEYS.get(3).id().key())));
         assertEquals(List.of(), skipped());
         confirm(2);
         assertEquals(List.of(3), skipped());
@@ -243,7 +243,7 @@ class ConvictionsTest {
     void atMostFVotersAreSkippedAndARejoinDoesNotEndThat() {
         sanction(2);
         sanction(0);
-        group.order(KEYS.get(2), HostCommands.rejoin(OTHER.bytes())).orThrow();
+        group.order(KEYS.get(2), CoreCommands.rejoin(OTHER.bytes())).orThrow();
         assertEquals(List.of(2), skipped());
         assertTrue(group.host.faultRecord().advice().orElseThrow().contains("not deterministic"));
     }
@@ -276,14 +276,14 @@ class ConvictionsTest {
     @Test
     void aStandbyReplacesAConvictedVoterOnlyWhenItAsksAndHasCaughtUp() {
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
-        group.order(KEYS.get(4), HostCommands.rejoin(OTHER.bytes())).orThrow();
+        group.order(KEYS.get(4), CoreCommands.rejoin(OTHER.bytes())).orThrow();
         group.idle(WINDOW);
         sanction(1);
         group.idle(Sanctions.STANDBY_LAG_BATCHES_MAX);
         group.endorseAll();
         assertEquals(0, group.host.configurations().newest().number(), "a silent standby changes nothing");
         assertEquals(OptionalInt.of(1), group.host.rankToTakeOver(KEYS.get(5).id()));
-        expect(CoreStatus.RECONFIGURATION_REFUSED, group.order(KEYS.get(5), HostCommands.takeOver(1)));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, group.order(KEYS.get(5), CoreCommands.takeOver(1)));
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(2));
 
         takeOver(5).orThrow();
@@ -386,7 +386,7 @@ class ConvictionsTest {
     @Test
     void confirmationsAreCountedAgainWhenTheQuorumShrinks() {
         group.change(AuthorityCommands.add(6, KEYS.get(6).id(), ""));
-        group.order(KEYS.get(6), HostCommands.rejoin(OTHER.bytes())).orThrow();
+        group.order(KEYS.get(6), CoreCommands.rejoin(OTHER.bytes())).orThrow();
         group.endorseAll();
         assertEquals(4, group.host.configuration().size().quorum());
         confirmOnTrust(3, 0, 1, 2);

@@ -44,7 +44,7 @@ class GoldenBytesTest {
 
     @Test
     void aClockReading() {
-        assertEquals(golden("clock reading"), hex(HostCommands.clockReading(1_700_000_000_000_000L)));
+        assertEquals(golden("clock reading"), hex(CoreCommands.clockReading(1_700_000_000_000_000L)));
     }
 
     @Test

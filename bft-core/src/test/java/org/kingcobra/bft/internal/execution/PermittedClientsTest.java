@@ -1,10 +1,10 @@
 package org.kingcobra.bft.internal.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
-import static org.kingcobra.bft.internal.execution.GovernedHost.CHECK;
-import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
-import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.CHECK;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -31,7 +31,7 @@ class PermittedClientsTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity REGISTRAR = ServiceHarness.identity("registrar");
 
-    private final GovernedHost group = new GovernedHost();
+    private final GovernedExecutor group = new GovernedExecutor();
 
     private ByteString depositForAlice(Identity sender) {
         return group.envelope(sender, 1, ALICE.id().key());
@@ -109,8 +109,8 @@ class PermittedClientsTest {
                 validation().judge(Batch.of(List.of(depositForAlice(ALICE))), group.host.sequence() + 1));
     }
 
-    private HostValidation validation() {
-        return new HostValidation(new CheckedEnvelopes(CHECK), () -> group.host);
+    private BatchValidation validation() {
+        return new BatchValidation(new CheckedEnvelopes(CHECK), () -> group.host);
     }
 
     private OrderingReplica replica(int replicaId) {

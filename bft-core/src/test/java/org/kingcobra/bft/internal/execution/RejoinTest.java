@@ -45,7 +45,7 @@ class RejoinTest {
     }
 
     private static ByteString nonce(int first) {
-        byte[] bytes = new byte[HostCommands.NONCE_BYTES];
+        byte[] bytes = new byte[CoreCommands.NONCE_BYTES];
         bytes[0] = (byte) first;
         return ByteString.copyFrom(bytes);
     }
@@ -56,7 +56,7 @@ class RejoinTest {
     }
 
     private static ByteString rejoin(Identity who, ByteString nonce, long number, long floor) {
-        RequestedOperation operation = new RequestedOperation(HostCommands.TAG, HostCommands.rejoin(nonce));
+        RequestedOperation operation = new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(nonce));
         return new EnvelopeSigner(GENESIS.groupId(), who).sign(number, floor, List.of(operation));
     }
 

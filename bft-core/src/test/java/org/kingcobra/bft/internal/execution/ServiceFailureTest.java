@@ -359,7 +359,7 @@ class ServiceFailureTest {
     @Test
     void whatTheHostCannotDecodeIsRefusedInItsOwnWords() {
         Reply reply = ServiceHarness.with()
-                .execute(ServiceHarness.identity("alice"), HostCommands.TAG, ByteString.copyFromUtf8("garbage"));
+                .execute(ServiceHarness.identity("alice"), CoreCommands.TAG, ByteString.copyFromUtf8("garbage"));
         assertEquals("MALFORMED_COMMAND, without effect: expected a HostCommand", reply.toString());
     }
 }

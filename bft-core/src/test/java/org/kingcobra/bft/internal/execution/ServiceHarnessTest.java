@@ -44,7 +44,7 @@ class ServiceHarnessTest {
         assertThrows(ArithmeticException.class, () -> harness.read(TAG, ByteString.EMPTY));
         assertThrows(
                 ArithmeticException.class,
-                () -> harness.execute(ALICE, HostCommands.TAG, HostCommands.read(TAG, ByteString.EMPTY)));
+                () -> harness.execute(ALICE, CoreCommands.TAG, CoreCommands.read(TAG, ByteString.EMPTY)));
         assertThrows(ArithmeticException.class, () -> harness.advanceTo(1));
     }
 

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
-import static org.kingcobra.bft.internal.execution.GovernedHost.CHECK;
-import static org.kingcobra.bft.internal.execution.GovernedHost.GENESIS;
-import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
-import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.CHECK;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.GENESIS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 import static org.kingcobra.bft.internal.execution.Shop.BILLING;
 import static org.kingcobra.bft.internal.execution.Shop.NEW;
 import static org.kingcobra.bft.internal.execution.Shop.OLD;
@@ -43,7 +43,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class ServiceVersionsTest {
     private static final Identity CLIENT = ServiceHarness.identity("client");
 
-    private final GovernedHost group = new GovernedHost();
+    private final GovernedExecutor group = new GovernedExecutor();
 
     ServiceVersionsTest() {
         group.host = host(NEW, BILLING);
@@ -51,7 +51,7 @@ class ServiceVersionsTest {
 
     private static BatchExecutor host(Mount... mounts) {
         return BatchExecutor.upgradable(
-                GENESIS, CHECK, List.of(mounts), new ExecutionLimits(GovernedHost.WINDOW, 10), Ed25519.fastest());
+                GENESIS, CHECK, List.of(mounts), new ExecutionLimits(GovernedExecutor.WINDOW, 10), Ed25519.fastest());
     }
 
     private Reply announce(int replicaId, Mount... mounts) {
@@ -140,7 +140,7 @@ class ServiceVersionsTest {
         announce(List.of(0, 1, 3), NEW);
         assertEquals(List.of(2), shop().awaitedVoters());
         ByteString last =
-                group.envelope(KEYS.get(2), HostCommands.TAG, host(NEW).announcement());
+                group.envelope(KEYS.get(2), CoreCommands.TAG, host(NEW).announcement());
         expect(
                 CoreStatus.MALFORMED_COMMAND,
                 orderTogether(last, command(Shop.TAG, "price")).get(1));
@@ -151,11 +151,11 @@ class ServiceVersionsTest {
     @Test
     void readsAndAgreedTimeSeeTheVersionInForce() {
         beginWithTheOldRelease();
-        List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), HostCommands.clockReading(5)));
+        List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(5)));
         assertEquals(
                 "version 1 at 0", group.host.read(Shop.TAG, ByteString.EMPTY).text());
         announce(List.of(0, 1, 2, 3), NEW);
-        List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), HostCommands.clockReading(7)));
+        List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(7)));
         assertEquals(
                 "version 2 at 7", group.host.read(Shop.TAG, ByteString.EMPTY).text());
     }
@@ -173,7 +173,7 @@ class ServiceVersionsTest {
         }
         ByteString order = group.envelope(
                 AUTHORITY,
-                HostCommands.TAG,
+                CoreCommands.TAG,
                 AuthorityCommands.upgrade(Shop.TAG, 2).in(0));
         assertUnfit(
                 "version 2 of the service shop from batch " + (old.sequence() + 2)
@@ -216,12 +216,12 @@ class ServiceVersionsTest {
         ByteString withheld = signer.sign(
                 100,
                 100,
-                List.of(new RequestedOperation(HostCommands.TAG, host(NEW).announcement())));
+                List.of(new RequestedOperation(CoreCommands.TAG, host(NEW).announcement())));
         group.order(signer.sign(
                         101,
                         100,
                         List.of(new RequestedOperation(
-                                HostCommands.TAG, host(OLD).announcement()))))
+                                CoreCommands.TAG, host(OLD).announcement()))))
                 .orThrow();
         expect(CoreStatus.UPGRADE_REFUSED, group.order(withheld));
         assertEquals(1, shop().versionInForce());

@@ -83,7 +83,7 @@ class TotalDecodingProperties {
     @Property(tries = 300)
     void anyPayloadIsAHostCommandOrIsRefused(@ForAll @Size(max = 40) byte[] payload) {
         ServiceHarness harness = ServiceHarness.with(Register.MOUNT);
-        Reply reply = harness.execute(REPLICA, HostCommands.TAG, ByteString.copyFrom(payload));
+        Reply reply = harness.execute(REPLICA, CoreCommands.TAG, ByteString.copyFrom(payload));
         assertTrue(reply.effective() || reply.status() != 0);
     }
 
@@ -92,7 +92,7 @@ class TotalDecodingProperties {
             @ForAll int tag, @ForAll @Size(max = 40) byte[] payload, @ForAll("mutations") Mutations mutations) {
         ServiceHarness harness = ServiceHarness.with(Register.MOUNT);
         harness.execute(ALICE, tag, ByteString.copyFrom(payload));
-        harness.execute(REPLICA, HostCommands.TAG, mutations.of(HostCommands.clockReading(1_000_000)));
+        harness.execute(REPLICA, CoreCommands.TAG, mutations.of(CoreCommands.clockReading(1_000_000)));
         assertEquals(2, harness.sequence());
     }
 

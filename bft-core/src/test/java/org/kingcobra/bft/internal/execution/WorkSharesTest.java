@@ -150,7 +150,7 @@ class WorkSharesTest {
         assertEquals(
                 List.of("1", "2", "3", "ahead", "ahead", "ahead"), texts(harness.order(envelope(replica, 6, QUARTER))));
         ByteString reading = new EnvelopeSigner(ServiceHarness.groupId(), replica)
-                .sign(7, 1, List.of(new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(1))));
+                .sign(7, 1, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(1))));
         assertTrue(harness.order(reading).get(0).isDone(), "the key is a replica's");
     }
 }

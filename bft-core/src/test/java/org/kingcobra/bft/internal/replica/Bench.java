@@ -16,13 +16,13 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
-import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.TestStorage;
@@ -259,7 +259,7 @@ final class Bench {
                     settings,
                     TRANSFER,
                     () -> newHost(this),
-                    host -> new HostValidation(new CheckedEnvelopes(check), host));
+                    host -> new BatchValidation(new CheckedEnvelopes(check), host));
         }
 
         LogSettings log() {
@@ -371,7 +371,7 @@ final class Bench {
         public void rejoin(ByteString command, long operation) {
             rejoins++;
             submit(new EnvelopeSigner(genesis.groupId(), replicas.get(number))
-                    .sign(operation, operation, List.of(new RequestedOperation(HostCommands.TAG, command))));
+                    .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command))));
         }
     }
 }

@@ -15,7 +15,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.model.Identity;
 
@@ -29,7 +29,7 @@ class GroupClientFaultsTest {
     private long accusations() {
         return group.envelopes().stream()
                 .flatMap(envelope -> envelope.operations().stream())
-                .filter(operation -> operation.service() == HostCommands.TAG)
+                .filter(operation -> operation.service() == CoreCommands.TAG)
                 .count();
     }
 

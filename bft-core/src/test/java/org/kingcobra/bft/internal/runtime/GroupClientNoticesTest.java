@@ -20,7 +20,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.client.Replies;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
@@ -130,7 +130,7 @@ class GroupClientNoticesTest {
         IntStream.range(0, answers).forEach(replica -> answerRead(replica, 5, 5, "state " + replica));
         runTimers();
         assertEquals(
-                HostCommands.read(1, QUERY),
+                CoreCommands.read(1, QUERY),
                 group.envelopes().get(0).operations().get(0).payload());
         answer(1);
         assertEquals("ordered", reply.getNow(Reply.DONE).text());

@@ -31,7 +31,7 @@ import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.ContractGroup.Heard;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -367,7 +367,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             contract.group
                     .replicas
                     .get(0)
-                    .submitAsReplica(HostCommands.clockReading(Long.MAX_VALUE))
+                    .submitAsReplica(CoreCommands.clockReading(Long.MAX_VALUE))
                     .join();
             if (contract.f() == 0) {
                 assertEquals(Long.toString(Long.MAX_VALUE), agreedTime(client));

@@ -29,7 +29,7 @@ import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A host with an authority and four replicas, which executes one command a batch. */
-final class GovernedHost {
+final class GovernedExecutor {
     static final int WINDOW = 3;
     static final Identity AUTHORITY = ServiceHarness.identity("authority");
     static final List<Identity> KEYS = IntStream.range(0, 7)
@@ -43,11 +43,11 @@ final class GovernedHost {
     private final Genesis genesis;
     private long operation;
 
-    GovernedHost() {
+    GovernedExecutor() {
         this(GENESIS);
     }
 
-    GovernedHost(Genesis genesis) {
+    GovernedExecutor(Genesis genesis) {
         this.genesis = genesis;
         this.host = fresh();
     }
@@ -89,7 +89,7 @@ final class GovernedHost {
     }
 
     Reply order(Identity sender, ByteString hostCommand) {
-        return order(envelope(sender, HostCommands.TAG, hostCommand));
+        return order(envelope(sender, CoreCommands.TAG, hostCommand));
     }
 
     Reply order(Identity sender, AuthorityCommands.Command command) {
@@ -112,13 +112,13 @@ final class GovernedHost {
 
     Reply endorse(Identity voter, Configuration next) {
         return order(
-                voter, HostCommands.endorse(voter.sign(host.configurations().statement(next))));
+                voter, CoreCommands.endorse(voter.sign(host.configurations().statement(next))));
     }
 
     Reply consent(Identity voter, Configuration next) {
         return order(
                 voter,
-                HostCommands.endorse(host.configurations().statement(next).bytes()));
+                CoreCommands.endorse(host.configurations().statement(next).bytes()));
     }
 
     /** Brings the proposed configuration into force. */

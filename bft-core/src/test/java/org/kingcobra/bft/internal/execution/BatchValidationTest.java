@@ -36,7 +36,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-class HostValidationTest {
+class BatchValidationTest {
     private static final int WINDOW = 3;
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
@@ -49,7 +49,7 @@ class HostValidationTest {
 
     private final BatchExecutor host =
             new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), new ExecutionLimits(WINDOW, 128));
-    private final HostValidation validation = new HostValidation(new CheckedEnvelopes(CHECK), () -> host);
+    private final BatchValidation validation = new BatchValidation(new CheckedEnvelopes(CHECK), () -> host);
 
     private static ByteString envelope(Identity who, long number, long floor) {
         return signed(who, number, floor, new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("a")));
@@ -64,7 +64,7 @@ class HostValidationTest {
     }
 
     private static RequestedOperation clock(long micros) {
-        return new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(micros));
+        return new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros));
     }
 
     private static ByteString forged() {
@@ -186,13 +186,13 @@ class HostValidationTest {
     @Test
     void aStrangerIsConvincedByAForgedEnvelopeAndNotByAnHonestOne() {
         Membership membership = new Membership(GENESIS.groupId(), 0, GENESIS.replicas(), Ed25519.fastest());
-        assertTrue(HostValidation.proves(evidence(membership, forged()), membership, CHECK));
-        assertFalse(HostValidation.proves(evidence(membership, envelope(ALICE, 1, 1)), membership, CHECK));
-        assertFalse(HostValidation.proves(evidence(membership, ByteString.EMPTY), membership, CHECK));
+        assertTrue(BatchValidation.proves(evidence(membership, forged()), membership, CHECK));
+        assertFalse(BatchValidation.proves(evidence(membership, envelope(ALICE, 1, 1)), membership, CHECK));
+        assertFalse(BatchValidation.proves(evidence(membership, ByteString.EMPTY), membership, CHECK));
         Evidence.ForgedEnvelope good = evidence(membership, forged());
         Evidence.ForgedEnvelope framed = new Evidence.ForgedEnvelope(
                 evidence(membership, envelope(ALICE, 1, 1)).proposal(), good.batch(), 0);
-        assertFalse(HostValidation.proves(framed, membership, CHECK));
+        assertFalse(BatchValidation.proves(framed, membership, CHECK));
     }
 
     private static Evidence.ForgedEnvelope evidence(Membership membership, ByteString envelope) {
@@ -222,7 +222,7 @@ class HostValidationTest {
         Batch batch = Batch.of(List.of(envelope));
         for (int excess : List.of(0, 1)) {
             EnvelopeCheck check = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest(), envelope.size() - excess);
-            HostValidation limited = new HostValidation(new CheckedEnvelopes(check), () -> host);
+            BatchValidation limited = new BatchValidation(new CheckedEnvelopes(check), () -> host);
             assertEquals(
                     excess == 0,
                     limited.admits(envelope, Digest.of(envelope)).client().isPresent());
@@ -239,7 +239,7 @@ class HostValidationTest {
         OrderingReplica follower = new OrderingReplica(
                 new OrderingReplica.Replica(membership, 1, REPLICAS.get(1)),
                 OrderSettings.DEFAULT,
-                new HostValidation(new CheckedEnvelopes(check), () -> host),
+                new BatchValidation(new CheckedEnvelopes(check), () -> host),
                 Incarnation.first(4));
         Vote proposal = membership.sign(0, REPLICAS.get(0), SignedKind.PROPOSE, membership.slot(0, 20), batch.digest());
         follower.step(new Event.Received(0, new Message.Propose(proposal, batch)), 0);
@@ -251,12 +251,12 @@ class HostValidationTest {
     void aReplicasKeySignsOnlyAFewOfItsOwnCommands() {
         Identity replica = REPLICAS.get(2);
         RequestedOperation endorsement =
-                new RequestedOperation(HostCommands.TAG, HostCommands.endorse(Digest.ZERO.bytes()));
+                new RequestedOperation(CoreCommands.TAG, CoreCommands.endorse(Digest.ZERO.bytes()));
         RequestedOperation read =
-                new RequestedOperation(HostCommands.TAG, HostCommands.read(Register.TAG, ByteString.EMPTY));
+                new RequestedOperation(CoreCommands.TAG, CoreCommands.read(Register.TAG, ByteString.EMPTY));
         RequestedOperation padded = new RequestedOperation(
-                HostCommands.TAG,
-                HostCommands.endorse(ByteString.copyFrom(new byte[Limits.REPLICA_ENVELOPE_BYTES_MAX])));
+                CoreCommands.TAG,
+                CoreCommands.endorse(ByteString.copyFrom(new byte[Limits.REPLICA_ENVELOPE_BYTES_MAX])));
         RequestedOperation[] many = new RequestedOperation[Limits.REPLICA_ENVELOPE_OPERATIONS_MAX + 1];
         Arrays.fill(many, endorsement);
         assertTrue(isAdmitted(signed(replica, 1, 1, clock(10), endorsement)));

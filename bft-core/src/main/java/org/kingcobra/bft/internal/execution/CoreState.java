@@ -26,7 +26,7 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
 /** The host's own replicated state: agreed time, memberships, numbers of events, clients' windows. */
-final class HostState {
+final class CoreState {
     static final String NAME = "host";
 
     /** A state holds these collections only once they are used, so an older state can still be restored. */
@@ -52,7 +52,7 @@ final class HostState {
 
     private final ExecutionLimits rules;
 
-    HostState(Genesis genesis, Journal journal, ExecutionLimits rules) {
+    CoreState(Genesis genesis, Journal journal, ExecutionLimits rules) {
         space = new StateSpace(NAME, journal);
         time = space.cell("agreed-time", agreedTime(genesis), AgreedTime.none(genesis.size()));
         this.rules = rules;
@@ -79,7 +79,7 @@ final class HostState {
      *
      * @param lastOperation no client of the old group has used a higher number, so none up to it is ever executed here
      */
-    void inherit(HostState old, long lastOperation) {
+    void inherit(CoreState old, long lastOperation) {
         time.set(new AgreedTime(time.get().latestMicros(), old.time.get().nowMicros()));
         old.events.topics.view().forEach(events.topics::put);
         events.highestForgotten.set(old.events.highestForgotten.get());

@@ -33,7 +33,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The commands that the host itself executes: clock readings, changes of the membership, accusations and ordered reads. */
-public final class HostCommands {
+public final class CoreCommands {
     /** The tag that they carry. */
     public static final int TAG = AuthorityCommands.TAG;
 
@@ -41,16 +41,16 @@ public final class HostCommands {
     public static final int NONCE_BYTES = 32;
 
     private final SignatureCheck signatures;
-    private final HostState state;
+    private final CoreState state;
     private final ExecutionLimits rules;
     private final BiFunction<Integer, ByteString, Reply> reader;
     private final BitSet readThisBatch = new BitSet();
     private final Set<ClientId> endorsedThisBatch = new TreeSet<>();
     private final Set<ClientId> announcedThisBatch = new TreeSet<>();
 
-    HostCommands(
+    CoreCommands(
             SignatureCheck signatures,
-            HostState state,
+            CoreState state,
             ExecutionLimits rules,
             BiFunction<Integer, ByteString, Reply> reader) {
         this.reader = reader;

@@ -26,12 +26,12 @@ import org.kingcobra.bft.model.Limits;
  * External validity by the rules of a replica's host (rule 2). Two replicas give one verdict for a batch at a sequence,
  * whichever of the states between s-W and s-1 each is in.
  */
-public final class HostValidation implements Validation {
+public final class BatchValidation implements Validation {
     private final CheckedEnvelopes envelopes;
     private final Supplier<BatchExecutor> host;
 
     /** @param host the one of now, as a transferred state may bring another */
-    public HostValidation(CheckedEnvelopes envelopes, Supplier<BatchExecutor> host) {
+    public BatchValidation(CheckedEnvelopes envelopes, Supplier<BatchExecutor> host) {
         this.envelopes = envelopes;
         this.host = host;
     }
@@ -67,7 +67,7 @@ public final class HostValidation implements Validation {
                 || (envelope.sender().id() == 0
                         && envelope.bytes().size() <= Limits.REPLICA_ENVELOPE_BYTES_MAX
                         && envelope.operations().size() <= Limits.REPLICA_ENVELOPE_OPERATIONS_MAX
-                        && envelope.operations().stream().allMatch(HostCommands::isReplicaCommand)
+                        && envelope.operations().stream().allMatch(CoreCommands::isReplicaCommand)
                         && tellsNoClockTwice(envelope, new TreeSet<>()));
     }
 
@@ -77,7 +77,7 @@ public final class HostValidation implements Validation {
         if (host.get().isReplica(envelope.client())) {
             for (RequestedOperation operation : envelope.operations()) {
                 isOnce = isOnce
-                        && (HostCommands.kindOf(operation) != HostCommand.CommandCase.CLOCK_READING
+                        && (CoreCommands.kindOf(operation) != HostCommand.CommandCase.CLOCK_READING
                                 || clocks.add(envelope.client()));
             }
         }

@@ -19,7 +19,7 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-class HostReadTest {
+class ExecutorReadTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final int TAG = 3;
 
