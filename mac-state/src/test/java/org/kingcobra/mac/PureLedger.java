@@ -154,7 +154,7 @@ final class PureLedger {
             FrozenState frozen = new FrozenState(sequence, Digest.ZERO);
             space.addTo(frozen);
             StateImage image = frozen.image();
-            copy.space.restore(image.readSummary().getSpaces(0), image.pages().iterator());
+            copy.space.restore(image.layout().get(0), image.pages().iterator());
         } catch (MalformedStateException e) {
             throw new AssertionError("a snapshot of our own must restore", e);
         }

@@ -33,6 +33,9 @@ public final class EntryPages<K extends Comparable<K>, V> {
     /** A page as small as this keeps its bytes: they take less memory than what describes the page. */
     private static final int KEPT_BYTES_MAX = 128;
 
+    /** One entry of a page. The key may be empty if the value determines it. */
+    public record EncodedEntry(ByteString key, ByteString value) {}
+
     /** The contents. */
     public interface Entries<K, V> {
         /** The bytes of a key. */
@@ -42,7 +45,8 @@ public final class EntryPages<K extends Comparable<K>, V> {
         @Nullable
         V get(K key);
 
-        MapEntry encode(K key, V value);
+        /** The bytes under which a page holds an entry. */
+        EncodedEntry encode(K key, V value);
 
         /** Whether values change where they are. Then {@link #placed} names their page, to be told {@link Page#changing before}. */
         default boolean canChange() {
@@ -178,10 +182,12 @@ public final class EntryPages<K extends Comparable<K>, V> {
 
     private Item<K, V> item(K key, @Nullable V value) {
         return new Item<>(
-                hash(key),
-                key,
-                value,
-                value == null ? 0 : entries.encode(key, value).getSerializedSize());
+                hash(key), key, value, value == null ? 0 : message(key, value).getSerializedSize());
+    }
+
+    private MapEntry message(K key, V value) {
+        EncodedEntry entry = entries.encode(key, value);
+        return MapEntry.newBuilder().setKey(entry.key()).setValue(entry.value()).build();
     }
 
     private long hash(K key) {
@@ -282,15 +288,17 @@ public final class EntryPages<K extends Comparable<K>, V> {
     private ByteString encode(List<Item<K, V>> items) {
         MapChunk.Builder chunk = MapChunk.newBuilder();
         for (Item<K, V> item : items) {
-            chunk.addEntries(entries.encode(item.key(), requireNonNull(item.value())));
+            chunk.addEntries(message(item.key(), requireNonNull(item.value())));
         }
         return chunk.build().toByteString();
     }
 
     /** The entries that a page holds. */
-    public static List<MapEntry> decode(Page page) throws MalformedStateException {
+    public static List<EncodedEntry> decode(Page page) throws MalformedStateException {
         try {
-            return MapChunk.parseFrom(page.bytes()).getEntriesList();
+            return MapChunk.parseFrom(page.bytes()).getEntriesList().stream()
+                    .map(entry -> new EncodedEntry(entry.getKey(), entry.getValue()))
+                    .toList();
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedStateException("expected a page of entries", e);
         }

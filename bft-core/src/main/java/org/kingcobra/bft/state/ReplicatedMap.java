@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.wire.MapEntry;
 
 /**
  * A sorted map of immutable values.
@@ -104,8 +103,8 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
         entries.clear();
         List<Map.Entry<K, V>> decoded = new ArrayList<>();
         for (Page page : given) {
-            for (MapEntry entry : EntryPages.decode(page)) {
-                decoded.add(Map.entry(keys.decode(entry.getKey()), values.decode(entry.getValue())));
+            for (EntryPages.EncodedEntry entry : EntryPages.decode(page)) {
+                decoded.add(Map.entry(keys.decode(entry.key()), values.decode(entry.value())));
             }
         }
         pages.restore(decoded);
@@ -130,11 +129,8 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
         }
 
         @Override
-        public MapEntry encode(K key, V value) {
-            return MapEntry.newBuilder()
-                    .setKey(keys.encode(key))
-                    .setValue(values.encode(value))
-                    .build();
+        public EntryPages.EncodedEntry encode(K key, V value) {
+            return new EntryPages.EncodedEntry(keys.encode(key), values.encode(value));
         }
     }
 }

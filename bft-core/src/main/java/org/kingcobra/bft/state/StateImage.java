@@ -23,8 +23,30 @@ public record StateImage(ByteString summary, List<Page> pages) {
                 summary, pages.stream().map(page -> Page.of(page.bytes())).toList());
     }
 
-    /** Total: what the pages belong to, or a reason. */
-    public StateSummary readSummary() throws MalformedStateException {
+    /** The name of one space, and its collections in the order of their pages. */
+    public record SpaceLayout(String name, List<CollectionLayout> collections) {
+        static SpaceLayout of(SpaceSummary space) {
+            return new SpaceLayout(
+                    space.getName(),
+                    space.getCollectionsList().stream()
+                            .map(collection -> new CollectionLayout(collection.getName(), collection.getPages()))
+                            .toList());
+        }
+    }
+
+    /** The name of one collection, and its number of pages. */
+    public record CollectionLayout(String name, int pages) {}
+
+    /**
+     * The spaces that the pages belong to, in the order of their pages.
+     *
+     * @throws MalformedStateException if the summary does not decode
+     */
+    public List<SpaceLayout> layout() throws MalformedStateException {
+        return readSummary().getSpacesList().stream().map(SpaceLayout::of).toList();
+    }
+
+    StateSummary readSummary() throws MalformedStateException {
         try {
             return StateSummary.parseFrom(summary);
         } catch (InvalidProtocolBufferException e) {

@@ -14,8 +14,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.wire.CollectionSummary;
-import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
 
@@ -174,29 +172,29 @@ public final class StateSpace {
      *
      * @param pages those of this space come first, and are taken out
      */
-    public void restore(SpaceSummary summary, Iterator<Page> pages) throws MalformedStateException {
-        List<String> found = summary.getCollectionsList().stream()
-                .map(CollectionSummary::getName)
+    public void restore(StateImage.SpaceLayout layout, Iterator<Page> pages) throws MalformedStateException {
+        List<String> found = layout.collections().stream()
+                .map(StateImage.CollectionLayout::name)
                 .toList();
         List<String> expected = collections.keySet().stream()
                 .filter(collection -> found.contains(collection)
                         || !unrecorded.containsKey(collection)
                         || !isUnused(collection, Objects.requireNonNull(collections.get(collection))))
                 .toList();
-        if (!summary.getName().equals(name) || !found.equals(expected)) {
+        if (!layout.name().equals(name) || !found.equals(expected)) {
             throw new MalformedStateException("expected the collections " + collections.keySet() + " of " + name
-                    + ", got " + found + " of " + summary.getName());
+                    + ", got " + found + " of " + layout.name());
         }
-        for (CollectionSummary collection : summary.getCollectionsList()) {
+        for (StateImage.CollectionLayout collection : layout.collections()) {
             List<Page> own = new ArrayList<>();
-            while (own.size() < Integer.toUnsignedLong(collection.getPages())) {
+            while (own.size() < Integer.toUnsignedLong(collection.pages())) {
                 if (!pages.hasNext()) {
                     throw new MalformedStateException(
-                            name + ": expected " + collection.getPages() + " pages of " + collection.getName());
+                            name + ": expected " + collection.pages() + " pages of " + collection.name());
                 }
                 own.add(pages.next());
             }
-            restore(collection.getName(), own);
+            restore(collection.name(), own);
         }
     }
 

@@ -99,8 +99,7 @@ class FrozenStateProperties {
                 assertEquals(Digest.of(page.bytes()), page.digest());
             }
             Contents restored = new Contents();
-            restored.space.restore(
-                    image.readSummary().getSpaces(0), image.pages().iterator());
+            restored.space.restore(image.layout().get(0), image.pages().iterator());
             assertEquals(image, restored.freeze().image());
         }
     }

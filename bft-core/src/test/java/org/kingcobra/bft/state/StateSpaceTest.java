@@ -38,10 +38,13 @@ class StateSpaceTest {
         SpaceSummary renamed = good.toBuilder().setName("another").build();
         SpaceSummary leftOut = good.toBuilder().removeCollections(0).build();
         for (SpaceSummary wrong : List.of(twice, swapped, renamed, leftOut)) {
-            assertThrows(MalformedStateException.class, () -> space.restore(wrong, pages.iterator()));
+            assertThrows(
+                    MalformedStateException.class,
+                    () -> space.restore(StateImage.SpaceLayout.of(wrong), pages.iterator()));
         }
         List<Page> tooFew = pages.subList(0, 1);
-        assertThrows(MalformedStateException.class, () -> space.restore(good, tooFew.iterator()));
+        assertThrows(
+                MalformedStateException.class, () -> space.restore(StateImage.SpaceLayout.of(good), tooFew.iterator()));
     }
 
     private SpaceSummary summary(List<Page> pages) throws MalformedStateException {
@@ -57,7 +60,9 @@ class StateSpaceTest {
         List<Page> pages = new ArrayList<>();
         SpaceSummary summary = summary(pages);
         pages.set(1, Page.of(ByteString.copyFromUtf8("one")));
-        assertThrows(MalformedStateException.class, () -> space.restore(summary, pages.iterator()));
+        assertThrows(
+                MalformedStateException.class,
+                () -> space.restore(StateImage.SpaceLayout.of(summary), pages.iterator()));
     }
 
     /** It has no bytes that it would come back from. */

@@ -29,7 +29,7 @@ class HopHistoryTest {
         space.addTo(frozen);
         List<Page> pages = new ArrayList<>(frozen.image().pages());
         pages.set(0, Page.of(ByteString.copyFrom(Longs.toByteArray(1 << 24)).concat(Digest.ZERO.bytes())));
-        space.restore(frozen.image().readSummary().getSpaces(0), pages.iterator());
+        space.restore(frozen.image().layout().get(0), pages.iterator());
         long minted = (1L << 41) + (1 << 17);
         Coins coins = new Coins(space);
         CoinRun run = new CoinRun();

@@ -1,6 +1,7 @@
 package org.kingcobra.sim.byzantine;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,8 +18,8 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.transfer.Manifest;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.byzantine.BehaviourContext.Recent;
@@ -259,7 +260,7 @@ final class TransferFaults {
 
         private Optional<Snapshot> invent(StateImage state, Certificate signed, long sequence) {
             try {
-                ByteString summary = state.readSummary().toBuilder()
+                ByteString summary = StateSummary.parseFrom(state.summary()).toBuilder()
                         .setSequence(sequence)
                         .setChainHead(Digest.hasher().add(sequence).digest().bytes())
                         .build()
@@ -276,7 +277,7 @@ final class TransferFaults {
                         digest,
                         signed.signatures());
                 return Optional.of(new Snapshot(certificate, other, index));
-            } catch (MalformedStateException e) {
+            } catch (InvalidProtocolBufferException e) {
                 return Optional.empty();
             }
         }

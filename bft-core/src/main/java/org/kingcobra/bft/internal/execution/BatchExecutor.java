@@ -9,6 +9,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,6 @@ import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.Dispatcher;
-import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -472,21 +472,22 @@ public final class BatchExecutor {
      * @throws UnfitServicesException if the state has a version in force that the mounts lack
      */
     public void restore(StateImage image) throws MalformedStateException {
-        StateSummary summary = image.readSummary();
+        StateSummary summary = summaryOf(image);
+        List<StateImage.SpaceLayout> layout = image.layout();
         if (summary.getSpacesCount() == 0
                 || summary.getSequence() < 0
                 || summary.getChainHead().size() != Digest.BYTES) {
             throw new MalformedStateException("expected a state with a sequence, a chain head and the host's space");
         }
         Iterator<Page> pages = image.pages().iterator();
-        parts.state.space.restore(summary.getSpaces(0), pages);
+        parts.state.space.restore(layout.get(0), pages);
         followVersions();
         int expected = 1 + parts.services.count();
         if (summary.getSpacesCount() != expected) {
             throw new MalformedStateException("expected the state of " + expected + " spaces");
         }
         for (int i = 1; i < expected; i++) {
-            parts.services.spaces().get(i - 1).restore(summary.getSpaces(i), pages);
+            parts.services.spaces().get(i - 1).restore(layout.get(i), pages);
         }
         if (pages.hasNext()) {
             throw new MalformedStateException("expected no more pages than the summary of a state names");
@@ -497,27 +498,36 @@ public final class BatchExecutor {
         parts.journal.commit();
     }
 
+    private static StateSummary summaryOf(StateImage image) throws MalformedStateException {
+        try {
+            return StateSummary.parseFrom(image.summary());
+        } catch (InvalidProtocolBufferException e) {
+            throw new MalformedStateException("expected the summary of a state", e);
+        }
+    }
+
     /**
      * For a reader that lacks some services: restores only those that are mounted. This host must execute no batch afterwards.
      *
      * @throws UnfitServicesException if the state has a version in force that one of the mounts lacks
      */
     public void restoreSome(StateImage image) throws MalformedStateException {
-        StateSummary summary = image.readSummary();
+        StateSummary summary = summaryOf(image);
+        List<StateImage.SpaceLayout> layout = image.layout();
         Iterator<Page> pages = image.pages().iterator();
-        parts.state.space.restore(summary.getSpaces(0), pages);
+        parts.state.space.restore(layout.get(0), pages);
         Set<Integer> tags = ranges().stream().map(ServiceRange::tag).collect(ImmutableSet.toImmutableSet());
         parts.services.follow(new Table(
                 true,
                 ImmutableSortedMap.copyOfSorted(
                         Maps.filterKeys(parts.state.versions.table().byTag(), tags::contains))));
         Map<String, StateSpace> mounted = Maps.uniqueIndex(parts.services.spaces(), StateSpace::name);
-        for (SpaceSummary space : Iterables.skip(summary.getSpacesList(), 1)) {
-            StateSpace own = mounted.get(space.getName());
+        for (StateImage.SpaceLayout space : Iterables.skip(layout, 1)) {
+            StateSpace own = mounted.get(space.name());
             if (own != null) {
                 own.restore(space, pages);
             } else {
-                space.getCollectionsList().forEach(collection -> Iterators.advance(pages, collection.getPages()));
+                space.collections().forEach(collection -> Iterators.advance(pages, collection.pages()));
             }
         }
         sequence = summary.getSequence();

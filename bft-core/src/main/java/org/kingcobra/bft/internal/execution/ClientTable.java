@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.wire.MapEntry;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
@@ -409,10 +408,8 @@ final class ClientTable implements ReplicatedCollection {
         }
 
         @Override
-        public MapEntry encode(Loss loss, ClientWindow window) {
-            return MapEntry.newBuilder()
-                    .setValue(WindowCodec.encode(window, loss.sequence()))
-                    .build();
+        public EntryPages.EncodedEntry encode(Loss loss, ClientWindow window) {
+            return new EntryPages.EncodedEntry(ByteString.EMPTY, WindowCodec.encode(window, loss.sequence()));
         }
 
         @Override
@@ -470,8 +467,8 @@ final class ClientTable implements ReplicatedCollection {
     private static List<WindowCodec.Stored> decode(List<Page> pages) throws MalformedStateException {
         List<WindowCodec.Stored> windows = new ArrayList<>();
         for (Page page : pages) {
-            for (MapEntry entry : EntryPages.decode(page)) {
-                windows.add(WindowCodec.decode(entry.getValue()));
+            for (EntryPages.EncodedEntry entry : EntryPages.decode(page)) {
+                windows.add(WindowCodec.decode(entry.value()));
             }
         }
         return windows;
