@@ -10,7 +10,6 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
