@@ -1,10 +1,10 @@
 package org.kingcobra.planted;
 
 import java.util.List;
-import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.timeline.ReportText;
+import org.kingcobra.sim.internal.timeline.ReportText;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
 
 /** The simulator as it is, whatever classes it runs on. */
 public final class PlantedWorld implements World {

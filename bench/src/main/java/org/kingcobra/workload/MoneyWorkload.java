@@ -12,7 +12,7 @@ import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;

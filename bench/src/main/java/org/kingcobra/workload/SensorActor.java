@@ -15,7 +15,7 @@ import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.Reading;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Size;
 
 /**

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.sim.Observer;
-import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Check.Answered;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
 /** {@code docs/testing.md} says how many replicas may be down, and so many may be. */

@@ -74,7 +74,7 @@ import org.kingcobra.request.LegacyImport;
 import org.kingcobra.request.LegacyMessage;
 import org.kingcobra.request.MessageHeader;
 import org.kingcobra.request.MessageId;
-import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.scenario.Scenario;
 
 /** Our decoders. Each must return for any bytes, or throw only what it documents. */
 public enum FuzzTarget {

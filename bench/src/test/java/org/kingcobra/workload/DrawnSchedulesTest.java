@@ -16,12 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.sim.Mark;
-import org.kingcobra.sim.Observer;
-import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.SimReport;
-import org.kingcobra.sim.SimReport.Marks;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -30,6 +26,10 @@ import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.report.SimReport.Marks;
+import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
 class DrawnSchedulesTest {

@@ -28,7 +28,7 @@ import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.sim.check.Check.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.World;
-import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.scenario.Scenario;
 
 /**
  * Looks for a bug with the schedules that {@code sim run} draws, which know nothing of it.

@@ -2,7 +2,7 @@ package org.kingcobra.cli.sim;
 
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
 

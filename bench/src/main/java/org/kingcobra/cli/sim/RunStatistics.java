@@ -8,12 +8,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.sim.Mark;
-import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
 
 /** What many runs came to. May be told by many threads. */
 final class RunStatistics {

@@ -4,14 +4,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.StateComparison.Determinism;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.internal.check.StateComparison.Determinism;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
 
 /**
  * What the default generator draws, one schedule after the other: a function of the seed and of the schedule's number, whoever

@@ -3,7 +3,7 @@ package org.kingcobra.workload.market;
 import com.google.common.collect.ImmutableList;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;

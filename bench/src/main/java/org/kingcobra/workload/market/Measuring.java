@@ -15,7 +15,7 @@ import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.ReadingLimits;
 import org.kingcobra.fusion.service.Sensor;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 import org.kingcobra.workload.market.ReadingActivity.Standing;

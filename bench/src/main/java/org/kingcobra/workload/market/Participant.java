@@ -22,7 +22,7 @@ import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Wallet;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.ClientProgram;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;

@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 

@@ -7,7 +7,7 @@ import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 

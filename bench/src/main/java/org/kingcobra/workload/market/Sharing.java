@@ -9,7 +9,7 @@ import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.QueueClient;
 import org.kingcobra.request.TopicClient;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 

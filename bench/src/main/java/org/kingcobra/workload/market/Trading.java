@@ -19,7 +19,7 @@ import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 

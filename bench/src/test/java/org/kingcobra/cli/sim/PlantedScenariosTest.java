@@ -13,7 +13,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;
 import org.kingcobra.planted.World;
-import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.scenario.Scenario;
 
 /** Checks that seldom have anything to find do find what they are there for. */
 @Tag("full")

@@ -17,13 +17,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.Occasion;
+import org.kingcobra.sim.scenario.Scenario;
 
 @Tag("full")
 class SimCommandsTest {

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.court.Verdict.Outcome;
-import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 

@@ -7,12 +7,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.sim.ClientLoad;
-import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.Scenario.Deployment;
-import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.court.CourtRules;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 
 /** The members of a cloud and their conduct, drawn from a seed. The group never sees it. */
 public final class Cast {

@@ -1,6 +1,6 @@
 package org.kingcobra.sim.fault;
 
-import org.kingcobra.sim.kernel.SimDisk;
+import org.kingcobra.sim.internal.kernel.SimDisk;
 
 /** What a replica that starts again finds on its disk. */
 public enum DiskOutcome {

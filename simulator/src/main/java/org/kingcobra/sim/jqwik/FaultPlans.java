@@ -12,7 +12,6 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
@@ -22,7 +21,8 @@ import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
-import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
+import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
+import org.kingcobra.sim.scenario.Scenario;
 
 /**
  * What may go wrong, as arbitraries: of a failing plan jqwik leaves out faults, and makes the others earlier and shorter, until

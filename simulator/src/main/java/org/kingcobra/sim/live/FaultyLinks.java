@@ -34,12 +34,12 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.sim.byzantine.ByzantineReplica;
-import org.kingcobra.sim.byzantine.ByzantineReplica.Place;
-import org.kingcobra.sim.byzantine.FalseAnswer;
-import org.kingcobra.sim.byzantine.Plot;
 import org.kingcobra.sim.fault.Behaviour;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
+import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Place;
+import org.kingcobra.sim.internal.byzantine.FalseAnswer;
+import org.kingcobra.sim.internal.byzantine.Plot;
+import org.kingcobra.sim.random.RandomStream;
 
 /** Puts the simulator's Byzantine behaviours between real replicas of one process and their links. */
 final class FaultyLinks implements AutoCloseable {

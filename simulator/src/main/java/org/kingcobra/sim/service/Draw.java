@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * A generator draws one client's next request from this. A generator must use no other source of chance and keep no state,

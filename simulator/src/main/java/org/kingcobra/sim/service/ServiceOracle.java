@@ -43,9 +43,9 @@ import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.ServiceExceptions;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.ServiceExceptions;
 import org.kingcobra.sim.workload.Setting;
 
 /**

@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.sim.check.ServiceExceptions;
+import org.kingcobra.sim.internal.check.ServiceExceptions;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 

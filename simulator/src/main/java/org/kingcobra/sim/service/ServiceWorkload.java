@@ -27,7 +27,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.OperationText;
 import org.kingcobra.sim.workload.Session;

@@ -24,7 +24,7 @@ import org.kingcobra.bft.schema.Shape.OptionalOf;
 import org.kingcobra.bft.schema.Shape.Scalar;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 
 /** Draws one value of a shape from small domains, and from the parts of earlier answers. */
 final class SmallValues {

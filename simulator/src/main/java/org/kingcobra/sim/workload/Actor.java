@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 
 /** What an honest client wants, as it goes along. */
 public interface Actor {

@@ -6,7 +6,7 @@ import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 
 /** A workload in one run. */
 public interface Session {

@@ -17,10 +17,10 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
-import org.kingcobra.sim.check.StateComparison.Bytes;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.internal.check.StateComparison.Bytes;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor.Script;
 
 /**

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 
 /** The workloads that can be named. */
 public final class Workloads {

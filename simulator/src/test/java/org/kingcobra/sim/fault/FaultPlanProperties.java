@@ -8,7 +8,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.CharRange;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.StringLength;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.internal.plan.PlanGenerator;
+import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.random.RandomStream;
 
 class FaultPlanProperties {
     private static FaultPlan plan(long seed, int replicas) {

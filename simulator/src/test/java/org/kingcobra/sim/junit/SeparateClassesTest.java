@@ -46,7 +46,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
-import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.random.RandomStream;
 
 /** Tests in simulation as JUnit runs them: what differs between processes differs between replicas. */
 @Tag("full")

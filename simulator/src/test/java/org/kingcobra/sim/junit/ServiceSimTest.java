@@ -30,9 +30,9 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.jqwik.RecordArbitrariesProperties.Everything;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
+import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.service.Draw;
 import org.kingcobra.sim.service.ServiceSim;
 

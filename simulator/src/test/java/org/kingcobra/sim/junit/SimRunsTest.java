@@ -24,10 +24,10 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.Counting;
-import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
+import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
@@ -299,11 +299,11 @@ class SimRunsTest {
         return new SimRuns(sim, List.of(), new Settings(schedules), new ReportPage("a broken service"), SHRINKING_RUNS);
     }
 
-    private static ByteString add(int client, int number, org.kingcobra.sim.kernel.RandomStream random) {
+    private static ByteString add(int client, int number, org.kingcobra.sim.random.RandomStream random) {
         return ByteString.copyFromUtf8("client " + client + " adds " + random.below(10));
     }
 
-    private static ByteString number(int client, int number, org.kingcobra.sim.kernel.RandomStream random) {
+    private static ByteString number(int client, int number, org.kingcobra.sim.random.RandomStream random) {
         return ByteString.copyFromUtf8(Integer.toString(random.below(10)));
     }
 

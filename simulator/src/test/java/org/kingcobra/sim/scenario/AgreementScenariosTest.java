@@ -18,10 +18,10 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.group.TestCluster;
+import org.kingcobra.sim.report.SimReport;
 
 /** Attempts to make correct replicas decide differently, or to rewrite what was decided. */
 class AgreementScenariosTest {

@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.kingcobra.sim.Ambush;
-import org.kingcobra.sim.Ambush.Step;
-import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.group.Ambush;
+import org.kingcobra.sim.internal.group.Ambush.Step;
+import org.kingcobra.sim.internal.group.TestCluster;
 
 /** Leaders that crash at each step of the protocol: before a peer is told, when one is, and when all are. */
 class CrashScenariosTest {

@@ -16,8 +16,8 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.group.TestCluster;
 
 /** Operations that nobody asked for, operations that come again, and bytes that are none. */
 class ForgeryScenariosTest {

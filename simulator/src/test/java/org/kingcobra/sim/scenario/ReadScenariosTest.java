@@ -7,12 +7,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.sim.Mark;
-import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.group.TestCluster;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.report.SimReport;
 
 /** Attempts to let clients read what is not so any more, or never was. */
 class ReadScenariosTest {

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.sim.Ambush;
-import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.group.Ambush;
+import org.kingcobra.sim.internal.group.TestCluster;
 
 /** Replicas that come late, fall behind or come back, and donors that deceive them. */
 class RecoveryScenariosTest {

@@ -12,11 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.group.TestCluster;
 
 /** Replicas, and whole groups, that start with what is on their disks. */
 class RestartScenariosTest {

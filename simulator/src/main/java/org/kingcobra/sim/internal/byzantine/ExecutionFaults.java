@@ -1,0 +1,113 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.ReadResults;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.Digest;
+
+/** A faulty replica falsifies replies or clock readings. */
+final class ExecutionFaults {
+    private ExecutionFaults() {}
+
+    /** Answers clients at once, and wrongly, each time in another way. */
+    static final class FalseReplies implements Misbehaviour {
+        private final BehaviourContext replicaId;
+        private long falseResults;
+
+        FalseReplies(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+        }
+
+        @Override
+        public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
+            try {
+                Leaf.Builder falsified = Leaf.parseFrom(leaf).toBuilder();
+                falsified
+                        .getReplyBuilder()
+                        .getResultsBuilderList()
+                        .forEach(result -> result.setResult(newFalseResult(client)));
+                return Optional.of(falsified.build().toByteString());
+            } catch (InvalidProtocolBufferException e) {
+                return Optional.empty();
+            }
+        }
+
+        @Override
+        public void requested(int client, ByteString envelope) {
+            try {
+                EnvelopeBody body = EnvelopeBody.parseFrom(
+                        SignedEnvelope.parseFrom(envelope).getBody());
+                EnvelopeReply.Builder reply = EnvelopeReply.newBuilder()
+                        .setClient(body.getClient())
+                        .setInstance(body.getInstance())
+                        .setFirstOperation(body.getFirstOperation());
+                body.getOperationsList()
+                        .forEach(operation -> reply.addResults(
+                                OperationResult.newBuilder().setEffective(true).setResult(newFalseResult(client))));
+                replicaId.place.answer(
+                        client, Leaf.newBuilder().setReply(reply).build().toByteString(), Optional.empty());
+            } catch (InvalidProtocolBufferException e) {
+                // a client that sends no envelope gets no answer from a faulty replica either
+            }
+        }
+
+        /** All who misbehave like this say the same, and each something else about how far it is. */
+        @Override
+        public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
+            ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));
+            ByteString said = replicaId.onceIn(4) ? honest.result().orElse(falsified) : falsified;
+            Digest digest = replicaId.onceIn(4) ? honest.digest() : Digest.of(said);
+            ReadMark stands = honest.mark();
+            ReadMark mark = new ReadMark(
+                    replicaId.random.pick(List.of(stands.membership(), stands.membership(), 0L, Long.MAX_VALUE)),
+                    replicaId.random.pick(List.of(stands.accepted(), 0L, -1L, Long.MAX_VALUE)),
+                    replicaId.random.pick(
+                            List.of(stands.executed(), stands.executed() + 1, Long.MIN_VALUE, Long.MAX_VALUE)));
+            return Optional.of(
+                    new ReadResponse(mark, digest, replicaId.onceIn(4) ? Optional.empty() : Optional.of(said)));
+        }
+
+        private ByteString newFalseResult(int client) {
+            falseResults++;
+            return ByteString.copyFromUtf8("false result " + falseResults + " to " + client);
+        }
+    }
+
+    /** Signs readings of a clock that is centuries early or late. */
+    static final class FalseTime implements Misbehaviour {
+        private static final int READINGS_MAX = 16;
+
+        private final BehaviourContext replicaId;
+        private final EnvelopeSigner signer;
+        private long readings;
+
+        FalseTime(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.signer = new EnvelopeSigner(replicaId.place.group(), replicaId.place.identity());
+        }
+
+        @Override
+        public void takeInitiative() {
+            if (readings < READINGS_MAX) {
+                readings++;
+                long micros = replicaId.random.pick(List.of(0L, 1L, 1L << 53, Long.MAX_VALUE, Long.MIN_VALUE, -1L));
+                ByteString reading = CoreCommands.clockReading(micros);
+                replicaId.place.request(
+                        signer.sign(readings, readings, List.of(new RequestedOperation(CoreCommands.TAG, reading))));
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Optional;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+
+/** An answer that a faulty replica signs in place of the true one. */
+public final class FalseAnswer {
+    private FalseAnswer() {}
+
+    /**
+     * Says it of the batch that an honest answer is about, or of none.
+     *
+     * @param replica its seat
+     */
+    public static SignedReply of(
+            Genesis genesis, int replica, Identity identity, ByteString leaf, Optional<SignedReply> honest) {
+        Attestation.Builder attestation = honest.flatMap(FalseAnswer::attestation)
+                .orElseGet(() -> Attestation.newBuilder()
+                        .setGroup(genesis.groupId().bytes())
+                        .setReplica(replica)
+                        .setChainHead(Digest.ZERO.bytes()));
+        return SignedReplies.alone(identity, attestation, leaf);
+    }
+
+    private static Optional<Attestation.Builder> attestation(SignedReply honest) {
+        try {
+            return Optional.of(Attestation.parseFrom(honest.getAttestation()).toBuilder());
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.TreeMap;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.Operation;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
+import org.kingcobra.bft.model.Limits;
+
+/**
+ * A faulty replica shows peers and clients a next configuration that no quorum has signed. While the group changes, it also
+ * endorses another configuration than the proposed one.
+ */
+final class ForgedLinks implements Misbehaviour {
+    private static final int ENDORSEMENTS_MAX = 64;
+
+    /** The seats in whose name the forger puts its own signature. */
+    private enum Signers {
+        NOBODY,
+        ITSELF,
+        ALL_VOTERS,
+        /** Itself, and seats that the group does not have. */
+        STRANGERS
+    }
+
+    private final BehaviourContext replicaId;
+    private long executed;
+    private long lastOperation;
+    private int endorsements;
+
+    ForgedLinks(BehaviourContext replicaId) {
+        this.replicaId = replicaId;
+    }
+
+    @Override
+    public void takeInitiative() {
+        if (replicaId.onceIn(4)) {
+            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.FoundLinks(page()));
+        }
+    }
+
+    @Override
+    public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+        return honest instanceof TransferMessage.FoundLinks && replicaId.onceIn(2)
+                ? List.of(new TransferMessage.FoundLinks(page()))
+                : List.of(honest);
+    }
+
+    private ConfigurationChain chain() {
+        return replicaId.place.membership().chain();
+    }
+
+    /** A voter has moved to the forger's address. */
+    private Configuration invented() {
+        Configuration newest = chain().newest();
+        int victim = replicaId.random.pick(newest.voters());
+        return newest.with(victim, new Member(newest.key(victim).orElseThrow(), "forger:1", true));
+    }
+
+    /** The true links, so that a lagging receiver gets as far as the forged one. */
+    private ByteString page() {
+        Configuration newest = chain().newest();
+        Configuration next = invented();
+        ByteString own = replicaId.place.identity().sign(chain().statement(next));
+        TreeMap<Integer, ByteString> signatures = new TreeMap<>();
+        Signers signers = replicaId.random.pick(Signers.class);
+        if (signers != Signers.NOBODY) {
+            signatures.put(replicaId.number(), own);
+        }
+        if (signers == Signers.ALL_VOTERS) {
+            newest.voters().forEach(voter -> signatures.put(voter, own));
+        } else if (signers == Signers.STRANGERS) {
+            newest.voters().forEach(voter -> signatures.put(newest.members().lastKey() + 1 + voter, own));
+        }
+        return chain().trusting(List.of(new ChainLink(next, signatures))).linksAfter(0);
+    }
+
+    @Override
+    public void heard(int from, Message message) {
+        if (message instanceof Message.VoteMessage cast) {
+            executed = cast.vote().slot().sequence();
+        }
+    }
+
+    /** On a command of the authority, or a peer's endorsement: get in before the own honest endorsement. */
+    @Override
+    public void requested(int client, ByteString envelope) {
+        if (endorsements < ENDORSEMENTS_MAX && isAboutAChange(envelope)) {
+            endorsements++;
+            lastOperation = Math.max(lastOperation + 1, Limits.freshOperation(executed));
+            ByteString command = CoreCommands.endorse(replicaId.place.identity().sign(chain().statement(invented())));
+            replicaId.place.request(new EnvelopeSigner(replicaId.place.group(), replicaId.place.identity())
+                    .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command))));
+        }
+    }
+
+    private static boolean isAboutAChange(ByteString envelope) {
+        try {
+            ByteString body = SignedEnvelope.parseFrom(envelope).getBody();
+            for (Operation operation : EnvelopeBody.parseFrom(body).getOperationsList()) {
+                if (operation.getService() == CoreCommands.TAG) {
+                    HostCommand command = HostCommand.parseFrom(operation.getPayload());
+                    return command.hasAuthority() || command.hasEndorse();
+                }
+            }
+            return false;
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+    }
+}

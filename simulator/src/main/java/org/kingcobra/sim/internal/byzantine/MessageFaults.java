@@ -1,0 +1,137 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.wire.OrderMessage;
+import org.kingcobra.bft.model.Digest;
+
+/** A faulty replica sends damaged messages of any kind. */
+final class MessageFaults {
+    private MessageFaults() {}
+
+    /** Bytes without sense, messages whose fields have values that nobody expects, and statements about slots that there are not. */
+    static final class Garbage implements Misbehaviour {
+        private static final int BYTES_MAX = 200;
+        private static final int CHANGES_MAX = 4;
+        private static final List<Long> NUMBERS =
+                List.of(0L, 1L, 2L, 5L, 1_000L, 1L << 32, Long.MAX_VALUE - 1, Long.MAX_VALUE);
+
+        private final BehaviourContext replicaId;
+        private final Mutation mutation;
+
+        Garbage(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.mutation = Mutation.odd(replicaId.random);
+        }
+
+        @Override
+        public void takeInitiative() {
+            noise().ifPresent(message -> replicaId.place.send(replicaId.anyPeer(), message));
+            replicaId
+                    .messages
+                    .any(replicaId.random)
+                    .flatMap(this::spoilt)
+                    .ifPresent(message -> replicaId.place.send(replicaId.anyPeer(), message));
+            replicaId.place.send(replicaId.anyPeer(), aboutNothing());
+        }
+
+        private Optional<Message> noise() {
+            byte[] bytes = new byte[replicaId.random.below(BYTES_MAX)];
+            for (int i = 0; i < bytes.length; i++) {
+                bytes[i] = (byte) replicaId.random.below(256);
+            }
+            return MessageCodec.decode(ByteString.copyFrom(bytes));
+        }
+
+        private Optional<Message> spoilt(Message message) {
+            Optional<Message> spoilt = Optional.of(message);
+            for (int change = replicaId.random.below(CHANGES_MAX); change >= 0; change--) {
+                spoilt = spoilt.flatMap(before -> Mutator.mutated(mutation, before));
+            }
+            return spoilt.map(changed -> Mutator.signedAgain(changed, replicaId));
+        }
+
+        private Message aboutNothing() {
+            SignedKind kind = replicaId.random.pick(SignedKind.class);
+            Slot slot = new Slot(number() % 3, number(), number());
+            Digest digest =
+                    replicaId.batches.any(replicaId.random).map(Batch::digest).orElse(Digest.ZERO);
+            return switch (kind) {
+                case PROPOSE -> replicaId.propose(slot, Batch.EMPTY);
+                case WRITE, ACCEPT -> replicaId.cast(kind, slot, digest);
+                case STOP -> new Message.Stop(replicaId.sign(kind, slot, Digest.ZERO));
+                case STOP_DATA, SYNC -> replicaId.sync(slot, List.of());
+                case CHECKPOINT -> new Message.Checkpoint(replicaId.sign(kind, slot, digest));
+            };
+        }
+
+        private long number() {
+            return replicaId.random.pick(NUMBERS);
+        }
+    }
+
+    /** Now and then one field of what it says is not what it should be, signed all the same; or an old message comes in its place. */
+    static final class Mutator implements Misbehaviour {
+        private static final int HONEST_BETWEEN = 6;
+
+        private final BehaviourContext replicaId;
+        private final Mutation mutation;
+
+        Mutator(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.mutation = Mutation.small(replicaId.random);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (!replicaId.onceIn(HONEST_BETWEEN)) {
+                return List.of(honest);
+            }
+            if (replicaId.onceIn(4)) {
+                return List.of(replicaId.messages.any(replicaId.random).orElse(honest));
+            }
+            return mutated(mutation, honest).map(changed -> signedAgain(changed, replicaId)).stream()
+                    .toList();
+        }
+
+        /** With one field changed; nothing if that is no message any more. */
+        static Optional<Message> mutated(Mutation mutation, Message message) {
+            try {
+                OrderMessage.Builder changed = OrderMessage.parseFrom(MessageCodec.encode(message)).toBuilder();
+                mutation.mutate(changed);
+                return MessageCodec.decode(changed.build().toByteString());
+            } catch (InvalidProtocolBufferException e) {
+                return Optional.empty();
+            }
+        }
+
+        /** The seat's own statements are signed as they are now, and are about what comes with them. */
+        static Message signedAgain(Message message, BehaviourContext replicaId) {
+            Optional<Vote> own = Votes.in(message).filter(replicaId::isOwn);
+            return own.map(vote ->
+                            Votes.replaced(message, replicaId.sign(vote.kind(), vote.slot(), digest(message, vote))))
+                    .orElse(message);
+        }
+
+        private static Digest digest(Message message, Vote vote) {
+            if (message instanceof Message.Propose propose) {
+                return propose.batch().digest();
+            }
+            if (message instanceof Message.StopData stopData) {
+                return Digest.of(stopData.data().body());
+            }
+            if (message instanceof Message.Sync sync) {
+                return Message.Sync.digest(sync.proofs());
+            }
+            return vote.digest();
+        }
+    }
+}

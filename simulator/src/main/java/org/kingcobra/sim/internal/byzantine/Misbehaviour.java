@@ -1,0 +1,120 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.byzantine.ExecutionFaults.FalseReplies;
+import org.kingcobra.sim.internal.byzantine.ExecutionFaults.FalseTime;
+import org.kingcobra.sim.internal.byzantine.LeaderChangeFaults.FalseStopData;
+import org.kingcobra.sim.internal.byzantine.LeaderChangeFaults.FalseSync;
+import org.kingcobra.sim.internal.byzantine.MessageFaults.Garbage;
+import org.kingcobra.sim.internal.byzantine.MessageFaults.Mutator;
+import org.kingcobra.sim.internal.byzantine.Omissions.Selection;
+import org.kingcobra.sim.internal.byzantine.Omissions.Silence;
+import org.kingcobra.sim.internal.byzantine.Omissions.Withholding;
+import org.kingcobra.sim.internal.byzantine.ProposalFaults.Hoarding;
+import org.kingcobra.sim.internal.byzantine.ProposalFaults.Recantation;
+import org.kingcobra.sim.internal.byzantine.ProposalFaults.Replay;
+import org.kingcobra.sim.internal.byzantine.ProposalFaults.SilentLeader;
+import org.kingcobra.sim.internal.byzantine.ProposalFaults.SlowLeader;
+import org.kingcobra.sim.internal.byzantine.ProposalFaults.TwinProposals;
+import org.kingcobra.sim.internal.byzantine.TransferFaults.FalseState;
+import org.kingcobra.sim.internal.byzantine.TransferFaults.InventedState;
+import org.kingcobra.sim.internal.byzantine.TransferFaults.Staleness;
+import org.kingcobra.sim.internal.byzantine.VoteFaults.DoubleVote;
+import org.kingcobra.sim.internal.byzantine.VoteFaults.Impersonation;
+import org.kingcobra.sim.internal.byzantine.VoteFaults.OddSignatures;
+
+/** One way to misbehave. What it does not override is as the honest protocol would have it. */
+interface Misbehaviour {
+    /** The catalogue: the implementation of each named behaviour. */
+    static Misbehaviour of(Behaviour behaviour, BehaviourContext replicaId) {
+        return switch (behaviour) {
+            case EQUIVOCATOR -> Substitution.equivocating(replicaId);
+            case RECANTING -> new Recantation(replicaId);
+            case HOARDER -> new Hoarding(replicaId);
+            case FORGER -> Substitution.forging(replicaId);
+            case SILENT -> new Silence();
+            case SILENT_LEADER -> new SilentLeader();
+            case SELECTIVE -> new Selection(replicaId);
+            case SLOW_LEADER -> new SlowLeader(replicaId);
+            case REPLAYER -> new Replay(replicaId);
+            case GARBAGE -> new Garbage(replicaId);
+            case FALSE_STATE -> replicaId.onceIn(2) ? new InventedState(replicaId) : new FalseState(replicaId);
+            case FALSE_STOP_DATA -> new FalseStopData(replicaId);
+            case FALSE_SYNC -> new FalseSync(replicaId);
+            case DOUBLE_VOTER -> new DoubleVote(replicaId);
+            case IMPERSONATOR -> new Impersonation(replicaId);
+            case FALSE_TIME -> new FalseTime(replicaId);
+            case STALE -> new Staleness(replicaId);
+            case TWIN_PROPOSALS -> new TwinProposals(replicaId);
+            case INVALID_SIGNATURES -> new OddSignatures(replicaId);
+            case FALSE_REPLIES -> new FalseReplies(replicaId);
+            case WITHHOLDING -> new Withholding(replicaId);
+            case CENSOR -> Substitution.censoring(replicaId);
+            case MUTATOR -> new Mutator(replicaId);
+            case FALSE_SUSPICION -> new LeaderChangeFaults.FalseSuspicion(replicaId);
+            case CLINGING_LEADER -> new TermFaults.Clinging(replicaId);
+            case USURPER -> new TermFaults.Usurpation(replicaId);
+            case FORGED_LINKS -> new ForgedLinks(replicaId);
+            case FALSE_HINTS -> new RoutingFaults.FalseHints(replicaId);
+            case SILENT_REPLIER -> new RoutingFaults.SilentReplier();
+            case UNSIGNED_REPLIES -> new RoutingFaults.UnsignedReplies();
+            case DROPS_REQUESTS -> new RoutingFaults.DroppedRequests();
+            case COLLUSION -> Collusion.joined(replicaId);
+        };
+    }
+
+    /** What a peer is sent in place of a message. */
+    default List<Message> instead(int to, Message honest) {
+        return List.of(honest);
+    }
+
+    /** What a peer is sent in place of a message about states. */
+    default List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+        return List.of(honest);
+    }
+
+    /** What a client is answered, if anything. */
+    default Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
+        return Optional.of(leaf);
+    }
+
+    /** The reply that carries a true answer. */
+    default SignedReply insteadOfSigned(SignedReply honest) {
+        return honest;
+    }
+
+    /** The leader hint that a client gets, if any. */
+    default Optional<LeaderHint> insteadOfHint(LeaderHint honest) {
+        return Optional.of(honest);
+    }
+
+    /** Whether the honest protocol gets the requests that arrive. */
+    default boolean takesRequests() {
+        return true;
+    }
+
+    /** What a client is answered outside the order, if anything. */
+    default Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
+        return Optional.of(honest);
+    }
+
+    /** Something came from a peer. */
+    default void heard(int from, Message message) {}
+
+    /** Something about states came from a peer. */
+    default void heard(int from, TransferMessage message) {}
+
+    /** An envelope came from a client. */
+    default void requested(int client, ByteString envelope) {}
+
+    /** A while has passed: what it does of itself. */
+    default void takeInitiative() {}
+}

@@ -1,0 +1,86 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.sim.internal.kernel.ReplicaSet;
+
+/** A faulty replica sends nothing, to all or to some. */
+final class Omissions {
+    private Omissions() {}
+
+    /** Does not talk to some of its peers. */
+    static final class Selection implements Misbehaviour {
+        private final ReplicaSet victims;
+
+        Selection(BehaviourContext replicaId) {
+            victims = replicaId.somePeers();
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            return victims.has(to) ? BehaviourContext.nothing() : List.of(honest);
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            return victims.has(to) ? List.of() : List.of(honest);
+        }
+    }
+
+    /** Says nothing to anybody. */
+    static final class Silence implements Misbehaviour {
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            return BehaviourContext.nothing();
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            return List.of();
+        }
+
+        @Override
+        public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<LeaderHint> insteadOfHint(LeaderHint honest) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
+            return Optional.empty();
+        }
+    }
+
+    /** Keeps one correct replica behind: it gets votes, and no batch that they are about. */
+    static final class Withholding implements Misbehaviour {
+        private final int victim;
+
+        Withholding(BehaviourContext replicaId) {
+            victim = replicaId.anyPeer();
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            boolean helps = honest instanceof Message.Propose
+                    || honest instanceof Message.Sync
+                    || honest instanceof Message.FoundBatch
+                    || honest instanceof Message.Decided
+                    || honest instanceof Message.StableCheckpoint;
+            return to == victim && helps ? BehaviourContext.nothing() : List.of(honest);
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            return to == victim ? List.of() : List.of(honest);
+        }
+    }
+}

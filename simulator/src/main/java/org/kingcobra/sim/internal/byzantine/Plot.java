@@ -1,0 +1,142 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.internal.kernel.ReplicaSet;
+import org.kingcobra.sim.random.RandomStream;
+
+/** What the colluders of a run have agreed on: which of two batches each replica is told in a slot that one of them leads. */
+public final class Plot {
+    private static final int SLOTS_KEPT = 512;
+    private static final long SOON_MICROS = 3_000;
+
+    /**
+     * @param deceived who is told the second; all others, and the colluders themselves, the first
+     * @param writes who hears the colluders' WRITEs
+     * @param accepts who hears their ACCEPTs
+     */
+    record Split(
+            Message.Propose first, Message.Propose second, ReplicaSet deceived, ReplicaSet writes, ReplicaSet accepts) {
+        Slot slot() {
+            return first.vote().slot();
+        }
+
+        Message.Propose told(int peer) {
+            return deceived.has(peer) ? second : first;
+        }
+
+        Digest digest(int peer) {
+            return told(peer).vote().digest();
+        }
+
+        boolean hears(int peer, SignedKind kind) {
+            return (kind == SignedKind.WRITE ? writes : accepts).has(peer);
+        }
+
+        /** Whether one of the others is to know what nobody else does. */
+        boolean isForOne() {
+            return !accepts.equals(ReplicaSet.ALL);
+        }
+    }
+
+    private final RandomStream random;
+    private final TreeMap<Integer, Collusion> colluders = new TreeMap<>();
+    private final Map<Slot, Split> splits = new LinkedHashMap<>();
+
+    public Plot(RandomStream random) {
+        this.random = random;
+    }
+
+    void join(int replicaId, Collusion colluder) {
+        colluders.put(replicaId, colluder);
+    }
+
+    Collection<Collusion> colluders() {
+        return colluders.values();
+    }
+
+    Optional<Collusion> colluder(int replicaId) {
+        return Optional.ofNullable(colluders.get(replicaId));
+    }
+
+    Optional<Split> at(Slot slot) {
+        return Optional.ofNullable(splits.get(slot));
+    }
+
+    /** After about as long as a few messages take. */
+    void soon(BehaviourContext colluder, Runnable action) {
+        colluder.place.after(random.exponential(SOON_MICROS), action);
+    }
+
+    /** Divides the correct replicas over what the leader is about to propose, if there is anything to divide them over. */
+    Optional<Split> divide(BehaviourContext leader, Message.Propose honest) {
+        List<Integer> correct = shuffledCorrect(leader.replicas());
+        Batch other = other(leader, honest.batch());
+        if (correct.size() < 2 || other.equals(honest.batch())) {
+            return Optional.empty();
+        }
+        int needed = leader.place.membership().size().quorum() - colluders.size();
+        int enough = Math.max(1, Math.min(needed, correct.size() - 1));
+        int told = random.below(4) > 0 ? enough : 1 + random.below(correct.size() - 1);
+        boolean isFirst = random.below(2) == 0;
+        List<Integer> toldSecond = isFirst ? correct.subList(told, correct.size()) : correct.subList(0, told);
+        boolean isWon = 2 * needed <= correct.size(); // both sides decide, and there is nothing to hide
+        int only = isWon ? 2 : random.below(4);
+        ReplicaSet one = ReplicaSet.NONE.with(correct.get(0));
+        Slot slot = honest.vote().slot();
+        Split split = new Split(
+                honest,
+                leader.propose(slot, other),
+                set(toldSecond),
+                only == 0 ? one : ReplicaSet.ALL,
+                only <= 1 ? one : ReplicaSet.ALL);
+        splits.put(slot, split);
+        if (splits.size() > SLOTS_KEPT) {
+            splits.remove(splits.keySet().iterator().next());
+        }
+        return Optional.of(split);
+    }
+
+    private List<Integer> shuffledCorrect(int replicas) {
+        List<Integer> correct = new ArrayList<>();
+        for (int replicaId = 0; replicaId < replicas; replicaId++) {
+            if (!colluders.containsKey(replicaId)) {
+                correct.add(random.below(correct.size() + 1), replicaId);
+            }
+        }
+        return correct;
+    }
+
+    private static ReplicaSet set(List<Integer> seats) {
+        ReplicaSet set = ReplicaSet.NONE;
+        for (int replicaId : seats) {
+            set = set.with(replicaId);
+        }
+        return set;
+    }
+
+    /** Mostly as valid as the honest one. */
+    private Batch other(BehaviourContext leader, Batch honest) {
+        List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
+        if (envelopes.isEmpty()) {
+            leader.envelopes.any(random).ifPresent(envelopes::add);
+        } else if (envelopes.size() > 1 && random.below(2) == 0) {
+            Collections.reverse(envelopes);
+        } else {
+            envelopes.remove(0);
+        }
+        return Batch.of(envelopes);
+    }
+}

@@ -1,0 +1,255 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.wire.StopDataBodyProto;
+import org.kingcobra.sim.internal.byzantine.LeaderChangeFaults.OldLocks;
+import org.kingcobra.sim.internal.kernel.ReplicaSet;
+
+/** A faulty replica proposes late, never, twice or inconsistently. See also {@link Substitution}. */
+final class ProposalFaults {
+    private ProposalFaults() {}
+
+    /**
+     * A leader that has just so many vote for a value that with its own vote they are a quorum, and keeps that to itself: from the next
+     * leader, under whom the others come to something else, and not from the one after.
+     */
+    static final class Hoarding implements Misbehaviour {
+        private static final int PROPOSALS_KEPT = 256;
+
+        private final BehaviourContext replicaId;
+        private final OldLocks hoard;
+        private final Map<Slot, Batch> proposals = new HashMap<>(); // never iterated
+
+        Hoarding(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.hoard = new OldLocks(replicaId);
+        }
+
+        @Override
+        public void heard(int from, Message message) {
+            Votes.in(message).ifPresent(hoard::heard);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote())) {
+                Slot slot = propose.vote().slot();
+                return isNeeded(to)
+                        ? List.of(replicaId.propose(slot, proposal(slot, propose.batch())))
+                        : BehaviourContext.nothing();
+            }
+            if (honest instanceof Message.VoteMessage cast && replicaId.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
+                return BehaviourContext.nothing();
+            }
+            return honest instanceof Message.StopData stopData
+                    ? List.of(new Message.StopData(shown(stopData.data())))
+                    : List.of(honest);
+        }
+
+        private boolean isNeeded(int peer) {
+            int distance = Math.floorMod(peer - replicaId.number(), replicaId.replicas());
+            return distance < replicaId.place.membership().size().quorum();
+        }
+
+        /** Not what the next leader would propose as well. */
+        private Batch proposal(Slot slot, Batch honest) {
+            if (proposals.size() > PROPOSALS_KEPT) {
+                proposals.clear();
+            }
+            return proposals.computeIfAbsent(slot, any -> Substitution.varied(honest, replicaId));
+        }
+
+        /** Its votes where it leads, and those that would end what it has a say in. */
+        private boolean isKeptBack(Vote vote) {
+            Slot slot = vote.slot();
+            boolean leads =
+                    replicaId.place.membership().numbered(slot.membership()).leader(slot.regency())
+                            == replicaId.number();
+            return leads || (vote.kind() == SignedKind.ACCEPT && hoard.isAnother(slot, vote.digest()));
+        }
+
+        private SignedStopData shown(SignedStopData honest) {
+            try {
+                Slot slot = honest.vote().slot();
+                StopDataBodyProto.Builder body = StopDataBodyProto.parseFrom(honest.body()).toBuilder();
+                hoard.putInto(body, slot.membership(), slot.regency() - 1);
+                return replicaId.stopData(slot, body.build().toByteString());
+            } catch (InvalidProtocolBufferException e) {
+                return honest; // of another behaviour
+            }
+        }
+    }
+
+    /**
+     * A leader that tells all the same, and something else to a replica that tells where it stands: it may have been away, and have forgotten
+     * what it has said to the first.
+     */
+    static final class Recantation implements Misbehaviour {
+        private static final int PROPOSALS_KEPT = 32;
+
+        private final BehaviourContext replicaId;
+        private final TreeMap<Long, Message.Propose> proposed = new TreeMap<>();
+
+        Recantation(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote())) {
+                proposed.put(propose.vote().slot().sequence(), propose);
+                if (proposed.size() > PROPOSALS_KEPT) {
+                    proposed.pollFirstEntry();
+                }
+            }
+            return List.of(honest);
+        }
+
+        @Override
+        public void heard(int from, Message message) {
+            if (message instanceof Message.Status status) {
+                proposed.tailMap(status.executed(), false).values().forEach(first -> tellOtherwise(from, first));
+            }
+        }
+
+        private void tellOtherwise(int to, Message.Propose first) {
+            Batch other = Substitution.varied(first.batch(), replicaId);
+            replicaId.place.send(to, replicaId.propose(first.vote().slot(), other));
+        }
+    }
+
+    /** Says again what was said before, by whomever, and proposes again what was ordered before. */
+    static final class Replay implements Misbehaviour {
+        private final BehaviourContext replicaId;
+        private final Substitution proposals;
+
+        Replay(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.proposals = Substitution.replaying(replicaId);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            return proposals.instead(to, honest);
+        }
+
+        @Override
+        public void takeInitiative() {
+            replicaId.messages.any(replicaId.random).ifPresent(old -> replicaId.place.send(replicaId.anyPeer(), old));
+            replicaId
+                    .envelopes
+                    .any(replicaId.random)
+                    .ifPresent(old -> replicaId.place.send(replicaId.anyPeer(), new Message.Forward(old)));
+        }
+    }
+
+    /** Says what everybody says, and nothing that only a leader says. */
+    static final class SilentLeader implements Misbehaviour {
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            boolean isLeading = honest instanceof Message.Propose || honest instanceof Message.Sync;
+            return isLeading ? BehaviourContext.nothing() : List.of(honest);
+        }
+    }
+
+    /**
+     * Leads as late as it can without being suspected. A proposal leaves late, with its envelopes or by their digests. Or it leaves at
+     * once by digests, and a peer that lacks an envelope waits for the batch. A SYNC is late too.
+     */
+    static final class SlowLeader implements Misbehaviour {
+        private enum Form {
+            INLINE,
+            BY_DIGESTS,
+            FETCHED
+        }
+
+        private final BehaviourContext replicaId;
+        private final Form form;
+
+        SlowLeader(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.form = replicaId.random.pick(Form.class);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (honest instanceof Message.Propose propose) {
+                return switch (form) {
+                    case INLINE -> late(to, propose);
+                    case BY_DIGESTS -> late(to, propose.inlineUpTo(0));
+                    case FETCHED -> List.of(propose.inlineUpTo(0));
+                };
+            }
+            return honest instanceof Message.FoundBatch || honest instanceof Message.Sync
+                    ? late(to, honest)
+                    : List.of(honest);
+        }
+
+        private List<Message> late(int to, Message message) {
+            long almostTooLateMicros = replicaId.place.settings().leaderTimeoutMicros() * 9 / 10;
+            replicaId.place.after(almostTooLateMicros, () -> replicaId.place.send(to, message));
+            return BehaviourContext.nothing();
+        }
+    }
+
+    /** Batches under votes for another's digest, as if digests could be made to collide. */
+    static final class TwinProposals implements Misbehaviour {
+        private final BehaviourContext replicaId;
+        private final ReplicaSet deceived;
+
+        TwinProposals(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            deceived = replicaId.somePeers();
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (!deceived.has(to)) {
+                return List.of(honest);
+            }
+            if (honest instanceof Message.Propose propose) {
+                Vote vote = propose.vote();
+                return List.of(new Message.Propose(vote, twinOf(propose.batch())));
+            }
+            if (honest instanceof Message.FoundBatch found) {
+                return List.of(new Message.FoundBatch(found.sequence(), twinOf(found.batch())));
+            }
+            if (honest instanceof Message.Decided decided) {
+                return List.of(new Message.Decided(decided.certificate(), twinOf(decided.batch())));
+            }
+            return List.of(honest);
+        }
+
+        /** Another batch, or the same but for one byte of one client's signature, which decides whether all find it valid. */
+        private Batch twinOf(Batch batch) {
+            if (!batch.envelopes().isEmpty() && replicaId.random.below(2) == 0) {
+                return touched(batch);
+            }
+            Batch other = replicaId.batches.any(replicaId.random).orElse(Batch.EMPTY);
+            return other.equals(batch) ? Batch.EMPTY : other;
+        }
+
+        private Batch touched(Batch batch) {
+            List<ByteString> envelopes = new ArrayList<>(batch.envelopes());
+            int index = replicaId.random.below(envelopes.size());
+            byte[] bytes = envelopes.get(index).toByteArray();
+            if (bytes.length > 0) {
+                bytes[bytes.length - 1] ^= 1; // a signature is the end of an envelope
+            }
+            envelopes.set(index, ByteString.copyFrom(bytes));
+            return Batch.of(envelopes);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.model.Digest;
+
+/** A faulty replica tries to lead for longer than its term, or out of turn. */
+final class TermFaults {
+    private TermFaults() {}
+
+    /** Never sends STOP or SUSPECT. When it should have handed over, it goes on with empty batches until a peer has moved on. */
+    static final class Clinging implements Misbehaviour {
+        private final BehaviourContext replicaId;
+        private Optional<Slot> lastProposed = Optional.empty();
+        private boolean isOverdue;
+
+        Clinging(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote()) && !isOverdue) {
+                lastProposed = Optional.of(propose.vote().slot());
+            } else if (honest instanceof Message.Stop) {
+                isOverdue = lastProposed.isPresent();
+            }
+            return honest instanceof Message.Stop || honest instanceof Message.Suspect
+                    ? BehaviourContext.nothing()
+                    : List.of(honest);
+        }
+
+        @Override
+        public void heard(int from, Message message) {
+            if (isOverdue && lastProposed.filter(slot -> isLeft(slot, message)).isPresent()) {
+                lastProposed = Optional.empty();
+                isOverdue = false;
+            }
+        }
+
+        private static boolean isLeft(Slot led, Message message) {
+            return message instanceof Message.Status status
+                    && (status.membership() > led.membership() || status.regency() > led.regency());
+        }
+
+        @Override
+        public void takeInitiative() {
+            if (isOverdue) {
+                lastProposed = lastProposed.map(slot -> slot.at(slot.sequence() + 1));
+                lastProposed.ifPresent(slot -> replicaId.sendToAll(replicaId.propose(slot, Batch.EMPTY)));
+            }
+        }
+    }
+
+    /** Adds to each STATUS a SUSPECT, a STOP and a PROPOSE for the next regency that it would lead. */
+    static final class Usurpation implements Misbehaviour {
+        private final BehaviourContext replicaId;
+
+        Usurpation(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (honest instanceof Message.Status status) {
+                Membership membership = replicaId.place.membership().numbered(status.membership());
+                for (int ahead = 1; ahead <= membership.size().n(); ahead++) {
+                    Slot wanted = membership.slot(status.regency() + ahead, 0);
+                    if (membership.leader(wanted.regency()) == replicaId.number()) {
+                        return List.of(
+                                honest,
+                                new Message.Suspect(wanted.membership(), wanted.regency() - 1),
+                                new Message.Stop(replicaId.sign(SignedKind.STOP, wanted, Digest.ZERO)),
+                                replicaId.propose(wanted.at(status.executed() + 1), Batch.EMPTY));
+                    }
+                }
+            }
+            return List.of(honest);
+        }
+    }
+}

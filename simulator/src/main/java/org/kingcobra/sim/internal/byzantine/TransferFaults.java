@@ -1,0 +1,340 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.internal.byzantine.BehaviourContext.Recent;
+import org.kingcobra.sim.internal.byzantine.MessageFaults.Mutator;
+import org.kingcobra.sim.internal.byzantine.Substitution.Forgery;
+import org.kingcobra.sim.internal.kernel.ReplicaSet;
+
+/** A faulty replica misleads a lagging peer, or misreports its own progress. */
+final class TransferFaults {
+    private TransferFaults() {}
+
+    /** To a lagging replica: states, decisions and batches that are not those of the certificates beside them. */
+    static final class FalseState implements Misbehaviour {
+        /** Which checkpoint it says that it has. */
+        private enum Named {
+            /** As it is, so that others come to ask for its state. */
+            NEWEST,
+            ANY_THAT_WAS,
+            NONE_THAT_WAS
+        }
+
+        private final BehaviourContext replicaId;
+        private final Mutation small;
+        private final Recent<Certificate> checkpoints = new Recent<>(8);
+        /** A replica that asks again is to hear the same. */
+        private final Named named;
+
+        FalseState(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.small = Mutation.small(replicaId.random);
+            this.named = replicaId.random.pick(Named.class);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (honest instanceof Message.StableCheckpoint stable) {
+                checkpoints.add(stable.certificate());
+                return List.of(Mutator.mutated(small, honest).orElse(honest));
+            }
+            if (honest instanceof Message.Decided decided) {
+                return falseDecision(decided);
+            }
+            if (honest instanceof Message.FoundBatch found) {
+                return List.of(new Message.FoundBatch(found.sequence(), falseBatch(found.batch())));
+            }
+            return List.of(honest);
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            if (honest instanceof TransferMessage.NewestCheckpoint newest) {
+                newest.certificate().ifPresent(checkpoints::add);
+                return List.of(named == Named.NEWEST ? newest : other());
+            }
+            if (honest instanceof TransferMessage.FoundManifest found) {
+                return List.of(new TransferMessage.FoundManifest(found.sequence(), falseManifest(found.manifest())));
+            }
+            if (honest instanceof TransferMessage.FoundFile found) {
+                return List.of(new TransferMessage.FoundFile(found.root(), falseBytes(found.bytes())));
+            }
+            if (honest instanceof TransferMessage.FoundChunk found && replicaId.onceIn(4)) {
+                return List.of(new TransferMessage.Gone(found.sequence()));
+            }
+            if (honest instanceof TransferMessage.FoundChunk found && replicaId.onceIn(2)) {
+                return List.of(
+                        new TransferMessage.FoundChunk(found.sequence(), found.index(), falseBytes(found.bytes())));
+            }
+            return List.of(honest);
+        }
+
+        private TransferMessage other() {
+            Optional<Certificate> known = checkpoints.any(replicaId.random);
+            return new TransferMessage.NewestCheckpoint(
+                    named == Named.NONE_THAT_WAS ? known.map(this::thatNeverWas) : known);
+        }
+
+        /** Higher than any that there is, with the signatures that are at hand. */
+        private Certificate thatNeverWas(Certificate checkpoint) {
+            Slot slot = checkpoint.slot();
+            long sequence = slot.sequence()
+                    + (1 + replicaId.random.below(4))
+                            * (long) replicaId.place.settings().checkpointInterval();
+            return new Certificate(
+                    checkpoint.kind(),
+                    new Slot(slot.membership(), slot.regency(), sequence),
+                    checkpoint.digest(),
+                    checkpoint.signatures());
+        }
+
+        private Manifest falseManifest(Manifest honest) {
+            List<Digest> digests = new ArrayList<>(honest.digests());
+            int pages = honest.pages();
+            if (digests.isEmpty() || replicaId.onceIn(4)) {
+                digests.add(Digest.ZERO);
+                pages++;
+            } else if (replicaId.onceIn(3) && digests.size() > 1) {
+                digests.remove(replicaId.random.below(digests.size()));
+            } else if (replicaId.onceIn(2)) {
+                digests.set(replicaId.random.below(digests.size()), Digest.ZERO);
+            }
+            return new Manifest(honest.summary(), pages, digests);
+        }
+
+        private ByteString falseBytes(ByteString honest) {
+            if (honest.isEmpty() || replicaId.onceIn(4)) {
+                return honest.concat(ByteString.copyFromUtf8("more"));
+            }
+            byte[] changed = honest.toByteArray();
+            changed[replicaId.random.below(changed.length)] ^= 1;
+            return ByteString.copyFrom(changed);
+        }
+
+        /** Gives those who are behind the false hope of an old state. */
+        @Override
+        public void heard(int from, Message message) {
+            if (message instanceof Message.Status && replicaId.onceIn(2)) {
+                checkpoints
+                        .any(replicaId.random)
+                        .ifPresent(old -> replicaId.place.send(from, new Message.StableCheckpoint(old)));
+            }
+        }
+
+        private List<Message> falseDecision(Message.Decided honest) {
+            Certificate certificate = honest.certificate();
+            return switch (replicaId.random.below(3)) {
+                case 0 -> List.of(new Message.Decided(certificate, falseBatch(honest.batch())));
+                case 1 -> {
+                    Batch other = falseBatch(honest.batch());
+                    yield List.of(new Message.Decided(
+                            new Certificate(
+                                    certificate.kind(), certificate.slot(), other.digest(), certificate.signatures()),
+                            other));
+                }
+                default -> Mutator.mutated(small, honest).stream().toList();
+            };
+        }
+
+        private Batch falseBatch(Batch batch) {
+            List<ByteString> envelopes = new ArrayList<>(batch.envelopes());
+            if (envelopes.isEmpty() || replicaId.onceIn(2)) {
+                replicaId.envelopes.any(replicaId.random).ifPresent(envelopes::add);
+            } else {
+                envelopes.set(0, Forgery.of(envelopes.get(0), replicaId));
+            }
+            return Batch.of(envelopes);
+        }
+    }
+
+    /**
+     * To a replica that looks for a state: one that nobody has come to, whole and readable, of which everything is consistent but what a
+     * quorum has signed.
+     */
+    static final class InventedState implements Misbehaviour {
+        private static final int CHUNK_BYTES = 256;
+        private static final int INVENTED_MAX = 8;
+
+        /** What stands in the certificate that is shown. */
+        private enum Shown {
+            AS_SIGNED,
+            OTHER_DIGEST,
+            HIGHER_SEQUENCE
+        }
+
+        private final BehaviourContext replicaId;
+        private final Shown shown;
+        private final TreeMap<Long, Snapshot> invented = new TreeMap<>();
+
+        InventedState(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.shown = replicaId.random.pick(List.of(Shown.values()));
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            if (honest instanceof TransferMessage.NewestCheckpoint newest) {
+                Optional<Certificate> claimed = newest.certificate().flatMap(this::claim);
+                return List.of(new TransferMessage.NewestCheckpoint(claimed.or(newest::certificate)));
+            }
+            boolean hasAnswered = about(honest).filter(invented::containsKey).isPresent(); // as soon as it was asked
+            return hasAnswered ? List.of() : List.of(honest);
+        }
+
+        private static Optional<Long> about(TransferMessage answer) {
+            if (answer instanceof TransferMessage.FoundManifest manifest) {
+                return Optional.of(manifest.sequence());
+            }
+            if (answer instanceof TransferMessage.Gone gone) {
+                return Optional.of(gone.sequence());
+            }
+            return answer instanceof TransferMessage.FoundChunk chunk
+                    ? Optional.of(chunk.sequence())
+                    : Optional.empty();
+        }
+
+        @Override
+        public void heard(int from, TransferMessage message) {
+            if (message instanceof TransferMessage.AskManifest asked) {
+                find(asked.sequence())
+                        .ifPresent(state ->
+                                answer(from, new TransferMessage.FoundManifest(asked.sequence(), state.manifest())));
+            } else if (message instanceof TransferMessage.AskChunk asked) {
+                find(asked.sequence())
+                        .flatMap(state -> state.chunk(asked.index()))
+                        .ifPresent(bytes ->
+                                answer(from, new TransferMessage.FoundChunk(asked.sequence(), asked.index(), bytes)));
+            }
+        }
+
+        private Optional<Snapshot> find(long sequence) {
+            return Optional.ofNullable(invented.get(sequence));
+        }
+
+        private void answer(int to, TransferMessage answer) {
+            replicaId.place.send(to, answer);
+        }
+
+        /** The same to everybody who asks. */
+        private Optional<Certificate> claim(Certificate signed) {
+            long ahead =
+                    shown == Shown.HIGHER_SEQUENCE ? replicaId.place.settings().checkpointInterval() : 0;
+            long sequence = signed.sequence() + ahead;
+            if (!invented.containsKey(sequence)) {
+                replicaId
+                        .place
+                        .state()
+                        .flatMap(state -> invent(state, signed, sequence))
+                        .ifPresent(this::keep);
+            }
+            return find(sequence).map(Snapshot::checkpoint);
+        }
+
+        private void keep(Snapshot state) {
+            invented.put(state.sequence(), state);
+            if (invented.size() > INVENTED_MAX) {
+                invented.pollFirstEntry();
+            }
+        }
+
+        private Optional<Snapshot> invent(StateImage state, Certificate signed, long sequence) {
+            try {
+                ByteString summary = StateSummary.parseFrom(state.summary()).toBuilder()
+                        .setSequence(sequence)
+                        .setChainHead(Digest.hasher().add(sequence).digest().bytes())
+                        .build()
+                        .toByteString();
+                StateImage other = new StateImage(summary, state.pages());
+                List<Page> index = Snapshot.index(other.pages(), CHUNK_BYTES);
+                Slot slot = signed.slot();
+                Digest digest = shown == Shown.AS_SIGNED
+                        ? signed.digest()
+                        : Snapshot.manifest(other, index).digest();
+                Certificate certificate = new Certificate(
+                        signed.kind(),
+                        new Slot(slot.membership(), slot.regency(), sequence),
+                        digest,
+                        signed.signatures());
+                return Optional.of(new Snapshot(certificate, other, index));
+            } catch (InvalidProtocolBufferException e) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    /**
+     * Says that it is where it was long ago, or where nobody has been yet, and asks for help that it does not need. So that others are
+     * as late as it pretends to be, it decides with some alone.
+     */
+    static final class Staleness implements Misbehaviour {
+        private static final long FAR = 1L << 40;
+
+        private final BehaviourContext replicaId;
+        private final ReplicaSet late;
+        private final Map<ByteString, ReadResponse> reads = new HashMap<>(); // never iterated
+
+        Staleness(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.late = replicaId.somePeers();
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            boolean decides =
+                    honest instanceof Message.VoteMessage cast && cast.vote().kind() == SignedKind.ACCEPT;
+            if (decides && late.has(to)) {
+                return BehaviourContext.nothing();
+            }
+            return honest instanceof Message.Status status
+                    ? List.of(replicaId.onceIn(2) ? old(status) : ahead(status))
+                    : List.of(honest);
+        }
+
+        private static Message old(Message.Status honest) {
+            return new Message.Status(honest.membership(), 0, false, 0, 0, 0);
+        }
+
+        private static Message ahead(Message.Status honest) {
+            return new Message.Status(honest.membership(), FAR, true, FAR, FAR, FAR);
+        }
+
+        /** What was true when it was asked for the first time; and nobody has voted since, or it knows of nothing newer. */
+        @Override
+        public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
+            ReadResponse old = reads.computeIfAbsent(query, unused -> honest);
+            long executed = replicaId.onceIn(2) ? FAR : old.mark().executed();
+            ReadMark mark = new ReadMark(honest.mark().membership(), old.mark().accepted(), executed);
+            return Optional.of(new ReadResponse(mark, old.digest(), old.result()));
+        }
+
+        @Override
+        public void takeInitiative() {
+            Message.Status beginner =
+                    new Message.Status(replicaId.place.membership().id(), 0, false, 0, 0, 0);
+            replicaId.place.send(replicaId.anyPeer(), beginner);
+            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.AskManifest(0));
+            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.AskChunk(FAR, -1));
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.internal.kernel.ReplicaSet;
+
+/** A faulty replica sends votes that contradict each other or do not verify. */
+final class VoteFaults {
+    private VoteFaults() {}
+
+    /** Votes for two values at once, in the one order or the other, and accepts whatever it writes. */
+    static final class DoubleVote implements Misbehaviour {
+        private final BehaviourContext replicaId;
+
+        DoubleVote(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (!(honest instanceof Message.VoteMessage cast) || !replicaId.isOwn(cast.vote())) {
+                return List.of(honest);
+            }
+            Vote vote = cast.vote();
+            Digest otherValue = otherThan(vote.digest());
+            Message second = replicaId.cast(vote.kind(), vote.slot(), otherValue);
+            Message acceptedToo = replicaId.cast(SignedKind.ACCEPT, vote.slot(), vote.digest());
+            return replicaId.onceIn(2) ? List.of(second, honest) : List.of(honest, second, acceptedToo);
+        }
+
+        private Digest otherThan(Digest value) {
+            return replicaId
+                    .batches
+                    .any(replicaId.random)
+                    .map(Batch::digest)
+                    .filter(seen -> !seen.equals(value))
+                    .orElse(value.equals(Batch.EMPTY.digest()) ? Digest.ZERO : Batch.EMPTY.digest());
+        }
+    }
+
+    /** Speaks for others: their true statements as statements of another kind, slot, value or replica, and its own under their names. */
+    static final class Impersonation implements Misbehaviour {
+        private static final int SIGNATURE_BYTES = 64;
+
+        private final BehaviourContext replicaId;
+
+        Impersonation(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+        }
+
+        @Override
+        public void heard(int from, Message message) {
+            Votes.in(message)
+                    .filter(vote -> replicaId.onceIn(4))
+                    .ifPresent(
+                            vote -> replicaId.place.send(replicaId.anyPeer(), Votes.replaced(message, misused(vote))));
+        }
+
+        /** Now and then it votes in the name of every replica, which would be a quorum if its link vouched for them. */
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (!(honest instanceof Message.VoteMessage own) || !replicaId.onceIn(4)) {
+                return List.of(honest);
+            }
+            return IntStream.range(0, replicaId.replicas())
+                    .<Message>mapToObj(name -> new Message.VoteMessage(underTheNameOf(name, own.vote())))
+                    .toList();
+        }
+
+        private Vote misused(Vote said) {
+            Slot slot = said.slot();
+            return switch (replicaId.random.below(6)) {
+                case 0 -> new Vote(said.kind(), slot, said.digest(), replicaId.anyPeer(), said.signature());
+                case 1 -> new Vote(otherKind(said.kind()), slot, said.digest(), said.replica(), said.signature());
+                case 2 -> new Vote(said.kind(), shifted(slot), said.digest(), said.replica(), said.signature());
+                case 3 -> new Vote(said.kind(), slot, otherValue(), said.replica(), said.signature());
+                case 4 -> underTheNameOf(said.replica(), replicaId.sign(said.kind(), slot, otherValue()));
+                default ->
+                    new Vote(
+                            said.kind(),
+                            slot,
+                            otherValue(),
+                            said.replica(),
+                            ByteString.copyFrom(new byte[SIGNATURE_BYTES]));
+            };
+        }
+
+        private static Vote underTheNameOf(int other, Vote own) {
+            return new Vote(own.kind(), own.slot(), own.digest(), other, own.signature());
+        }
+
+        private static SignedKind otherKind(SignedKind kind) {
+            return kind == SignedKind.WRITE ? SignedKind.ACCEPT : SignedKind.WRITE;
+        }
+
+        private Slot shifted(Slot slot) {
+            return switch (replicaId.random.below(3)) {
+                case 0 -> new Slot(slot.membership() + 1, slot.regency(), slot.sequence());
+                case 1 -> new Slot(slot.membership(), slot.regency() + 1, slot.sequence());
+                default -> new Slot(slot.membership(), slot.regency(), slot.sequence() + 1);
+            };
+        }
+
+        private Digest otherValue() {
+            return replicaId.batches.any(replicaId.random).map(Batch::digest).orElse(Digest.ZERO);
+        }
+    }
+
+    /**
+     * Votes that some peers receive with a valid signature and others with an invalid one. Whether a signature is valid is one rule for
+     * all (docs/PROTOCOL.md, rule 3); where its tests look for disagreement is {@code SignatureRuleTest} of bft-core.
+     */
+    static final class OddSignatures implements Misbehaviour {
+        private final BehaviourContext replicaId;
+        private final ReplicaSet deceived;
+
+        OddSignatures(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            deceived = replicaId.somePeers();
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (deceived.has(to)) {
+                return List.of(Votes.in(honest)
+                        .filter(replicaId::isOwn)
+                        .map(vote -> Votes.replaced(honest, withInvalidSignature(vote)))
+                        .orElse(honest));
+            }
+            return List.of(honest);
+        }
+
+        private static Vote withInvalidSignature(Vote vote) {
+            byte[] signature = vote.signature().toByteArray();
+            signature[signature.length / 2] ^= 1;
+            return new Vote(vote.kind(), vote.slot(), vote.digest(), vote.replica(), ByteString.copyFrom(signature));
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.kingcobra.sim.internal.check;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+
+/**
+ * I16: agreed time is the (f+1)-th largest of what the replicas' clocks were last ordered to show, or what it was before, whichever
+ * is later: the rule once more, and as plainly as it reads. So it is equal everywhere, never goes back, and is never ahead of
+ * every correct clock.
+ */
+final class AgreedClock implements Check {
+    private static final String ID = "I16";
+
+    private record Shown(int replicaId, long agreedMicros) {}
+
+    private final Configuration genesis;
+
+    /** By the first sequence that each decides. */
+    private final TreeMap<Long, Configuration> configurations = new TreeMap<>();
+
+    private Configuration current;
+    private final Violations findings;
+    private final TreeMap<Long, Shown> shown = new TreeMap<>();
+    private final Map<ClientId, Long> latest = new HashMap<>(); // its order is of no account
+    private final TreeSet<ClientId> readThisBatch = new TreeSet<>();
+    private long highestHonestMicros;
+    private long nowMicros;
+
+    AgreedClock(Configuration genesis, Violations findings) {
+        this.genesis = genesis;
+        this.current = genesis;
+        this.findings = findings;
+    }
+
+    @Override
+    public void toldClock(long atMicros, int replicaId, long readingMicros) {
+        highestHonestMicros = Math.max(highestHonestMicros, readingMicros);
+    }
+
+    @Override
+    public void executed(Executed event) {
+        configurations.putIfAbsent(
+                event.host().membership().configuredAt(), event.host().configuration());
+        long agreed = event.host().agreedTimeMicros();
+        Shown first = shown.computeIfAbsent(event.sequence(), unused -> new Shown(event.replicaId(), agreed));
+        if (first.agreedMicros() != agreed) {
+            add(
+                    event,
+                    "replica " + event.replicaId() + " has come to time " + agreed + ", replica " + first.replicaId()
+                            + " to " + first.agreedMicros());
+        }
+    }
+
+    /** Whether the key is in the genesis. */
+    boolean isFounder(ClientId key) {
+        return genesis.replicaIdOf(key) >= 0;
+    }
+
+    /** Whether the key has a seat in the batch that is executed once more. */
+    boolean isSeated(ClientId key) {
+        return current.replicaIdOf(key) >= 0;
+    }
+
+    void beginBatch(long sequence) {
+        current = configurations.getOrDefault(sequence, current);
+        latest.keySet().removeIf(key -> !isSeated(key));
+        readThisBatch.clear();
+    }
+
+    /**
+     * A replica's reading was ordered; only its first in a batch counts, and only if no operation with a higher number was executed
+     * before it. Whether time has advanced.
+     */
+    boolean take(ClientId replica, boolean isLatest, long readingMicros) {
+        if (!isLatest || !current.votes(current.replicaIdOf(replica)) || !readThisBatch.add(replica)) {
+            return false;
+        }
+        latest.put(replica, readingMicros);
+        long reached = latest.values().stream()
+                .sorted(Comparator.reverseOrder())
+                .skip(Facts.faultyMax(current.voters()))
+                .findFirst()
+                .orElse(Long.MIN_VALUE);
+        boolean advances = reached > nowMicros;
+        nowMicros = Math.max(nowMicros, reached);
+        return advances;
+    }
+
+    /** When the next command is executed, by agreed time. */
+    long nowMicros() {
+        return nowMicros;
+    }
+
+    /** A batch was executed once more, by the plain rule. */
+    void endBatch(Executed event) {
+        Shown host = shown.getOrDefault(event.sequence(), new Shown(event.replicaId(), nowMicros));
+        if (host.agreedMicros() != nowMicros) {
+            add(
+                    event,
+                    "replica " + host.replicaId() + " has come to time " + host.agreedMicros() + ", not to "
+                            + nowMicros);
+        }
+        if (nowMicros > highestHonestMicros) {
+            add(
+                    event,
+                    "agreed time is " + nowMicros + ", and no correct clock has shown more than "
+                            + highestHonestMicros);
+        }
+    }
+
+    private void add(Executed event, String what) {
+        findings.add(new Violation(ID, event.atMicros(), event.replicaId(), event.sequence(), what));
+    }
+}

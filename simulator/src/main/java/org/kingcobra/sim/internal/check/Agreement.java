@@ -1,0 +1,267 @@
+package org.kingcobra.sim.internal.check;
+
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.StateComparison.Bytes;
+
+/** I1: at equal sequences, correct replicas have equal chain heads and equal states. */
+final class Agreement implements Check {
+    private static final String ID = "I1";
+
+    private final History history;
+    private final Violations findings;
+    private final TreeMap<Long, Summarised> states = new TreeMap<>();
+
+    Agreement(History history, Violations findings) {
+        this.history = history;
+        this.findings = findings;
+    }
+
+    @Override
+    public void executed(Executed event) {
+        Optional<Executed> first = history.add(event);
+        first.filter(one -> !one.chainHead().equals(event.chainHead()))
+                .ifPresent(one ->
+                        add(event.atMicros(), event.replicaId(), event.sequence(), Divergence.between(one, event)));
+    }
+
+    @Override
+    public void summarised(Summarised event) {
+        Summarised first = states.putIfAbsent(event.sequence(), event);
+        if (first != null && !first.state().equals(event.state())) {
+            add(
+                    event.atMicros(),
+                    event.replicaId(),
+                    event.sequence(),
+                    "replica " + event.replicaId() + " and replica " + first.replicaId()
+                            + " have different states"
+                            + (findings.has(ID) ? "" : ", although no reply until then differed"));
+        }
+    }
+
+    @Override
+    public void restored(Restored event) {
+        compare(event.atMicros(), event.replicaId(), event.sequence(), event.chainHead());
+    }
+
+    @Override
+    public void ended(Ending event) {
+        for (Standing standing : event.replicas()) {
+            if (standing.host().isPresent()) {
+                BatchExecutor host = standing.host().get();
+                compare(event.atMicros(), standing.replicaId(), host.sequence(), host.chainHead());
+            }
+        }
+        compareStates(event);
+    }
+
+    /** Also what no reply and no checkpoint has told of. */
+    private void compareStates(Ending event) {
+        TreeMap<Long, Standing> first = new TreeMap<>();
+        for (Standing standing : event.replicas()) {
+            standing.host().ifPresent(host -> {
+                Standing other = first.putIfAbsent(host.sequence(), standing);
+                if (other != null) {
+                    compare(event.atMicros(), standing, host, other);
+                }
+            });
+        }
+    }
+
+    private void compare(long atMicros, Standing standing, BatchExecutor host, Standing first) {
+        BatchExecutor other = first.host().orElseThrow();
+        MapDifference<String, Digest> roots = Maps.difference(other.stateRoots(), host.stateRoots());
+        StateImage state = host.snapshot();
+        StateImage others = other.snapshot();
+        if (!roots.areEqual() || !state.equals(others)) {
+            add(
+                    atMicros,
+                    standing.replicaId(),
+                    host.sequence(),
+                    "replica " + standing.replicaId() + " and replica " + first.replicaId()
+                            + " end with different states"
+                            + (roots.areEqual()
+                                    ? ", of which the digests do not tell"
+                                    : " of "
+                                            + String.join(
+                                                    ", ",
+                                                    roots.entriesDiffering().keySet()))
+                            + StateComparison.between(others, state)
+                                    .map(difference -> "; " + difference)
+                                    .orElse(""));
+        }
+    }
+
+    private void compare(long atMicros, int replicaId, long sequence, Digest head) {
+        boolean isOther =
+                sequence > 0 && history.chainHead(sequence).filter(head::equals).isEmpty();
+        if (isOther) {
+            add(
+                    atMicros,
+                    replicaId,
+                    sequence,
+                    "replica " + replicaId + " stands after a history that no correct replica executed");
+        }
+    }
+
+    private void add(long atMicros, int replicaId, long sequence, String what) {
+        findings.add(new Violation(ID, atMicros, replicaId, sequence, what));
+    }
+
+    /** Says in which command two replicas first came to different results. */
+    static final class Divergence {
+        private final Executed one;
+        private final Executed other;
+
+        /** @param one the execution that was there first */
+        private Divergence(Executed one, Executed other) {
+            this.one = one;
+            this.other = other;
+        }
+
+        static String between(Executed one, Executed other) {
+            return new Divergence(one, other).describe();
+        }
+
+        private String describe() {
+            if (!one.envelopes().equals(other.envelopes())) {
+                return "replica " + other.replicaId() + " executed a batch of "
+                        + other.envelopes().size() + " envelopes, replica " + one.replicaId() + " another one of "
+                        + one.envelopes().size();
+            }
+            List<Execution.Answer> ones = one.execution().leaves();
+            List<Execution.Answer> others = other.execution().leaves();
+            int command = 0;
+            for (int i = 0; i < Math.min(ones.size(), others.size()); i++) {
+                Leaf first = parse(ones.get(i).leaf());
+                Leaf second = parse(others.get(i).leaf());
+                if (!first.equals(second)) {
+                    return inLeaf(first, second, command);
+                }
+                command += first.getReply().getResultsCount();
+            }
+            return ones.size() == others.size()
+                    ? "replica " + other.replicaId() + " executed the same batch as replica " + one.replicaId()
+                            + ", after another history"
+                    : "replica " + other.replicaId() + " answered " + others.size()
+                            + " times to the same batch, replica " + one.replicaId() + " " + ones.size() + " times";
+        }
+
+        private String inLeaf(Leaf first, Leaf second, int commandsBefore) {
+            EnvelopeReply ones = first.getReply();
+            EnvelopeReply others = second.getReply();
+            for (int i = 0; i < Math.min(ones.getResultsCount(), others.getResultsCount()); i++) {
+                OperationResult result = ones.getResults(i);
+                OperationResult another = others.getResults(i);
+                if (!result.equals(another)) {
+                    return "command " + (commandsBefore + i) + " of equal batches, operation "
+                            + (ones.getFirstOperation() + i) + " of client " + abbreviated(ones.getClient())
+                            + ", is the first to differ: replica " + one.replicaId() + " came to "
+                            + text(result, another)
+                            + ", replica "
+                            + other.replicaId() + " to " + text(another, result)
+                            + "; the service is not deterministic or its snapshot is not all of it, and neither replica is to blame";
+                }
+            }
+            ByteString told = first.toByteString();
+            ByteString toldByOther = second.toByteString();
+            return "replica " + one.replicaId() + " told its subscribers or client " + Bytes.shown(told, toldByOther)
+                    + ", replica " + other.replicaId() + " " + Bytes.shown(toldByOther, told) + ", after equal batches";
+        }
+
+        /** What of a result tells it from another one. */
+        static String text(OperationResult result, OperationResult another) {
+            return (result.getEffective() ? "" : "refused ")
+                    + (result.getStatus() == 0 ? "" : "status " + result.getStatus() + " ")
+                    + Bytes.shown(result.getResult(), another.getResult());
+        }
+
+        static String abbreviated(ByteString client) {
+            return HexFormat.of()
+                    .formatHex(client.substring(0, Math.min(client.size(), 4)).toByteArray());
+        }
+
+        private static Leaf parse(ByteString leaf) {
+            try {
+                return Leaf.parseFrom(leaf);
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+            }
+        }
+    }
+
+    /**
+     * The other half of I1: no correct replica's state turns out to be another than a quorum's; and where a service that is not
+     * deterministic has brought one to that, it is given the quorum's before the end (I9).
+     */
+    static final class Repair implements Check {
+        private final Facts facts;
+        private final Violations findings;
+        private final TreeMap<Integer, Long> divergedAt = new TreeMap<>();
+
+        Repair(Facts facts, Violations findings) {
+            this.facts = facts;
+            this.findings = findings;
+        }
+
+        @Override
+        public void diverged(long atMicros, int replicaId, long sequence) {
+            divergedAt.put(replicaId, sequence);
+            findings.add(new Violation(
+                    "I1",
+                    atMicros,
+                    replicaId,
+                    sequence,
+                    "replica " + replicaId + " has diverged from a quorum, and has noticed"));
+        }
+
+        @Override
+        public void restored(Restored event) {
+            divergedAt.computeIfPresent(
+                    event.replicaId(), (replicaId, sequence) -> event.sequence() >= sequence ? null : sequence);
+        }
+
+        /** Where its own state is that of a later checkpoint it has come right by itself. */
+        @Override
+        public void stabilised(long atMicros, int replicaId, long sequence) {
+            divergedAt.computeIfPresent(replicaId, (unused, diverged) -> sequence > diverged ? null : diverged);
+        }
+
+        /** It begins again with what its disk holds, and notices again if that is wrong. */
+        @Override
+        public void crashed(long atMicros, int replicaId) {
+            divergedAt.remove(replicaId);
+        }
+
+        @Override
+        public void ended(Ending event) {
+            divergedAt.forEach((replicaId, sequence) -> {
+                if (facts.isCorrect(replicaId)) {
+                    findings.add(new Violation(
+                            "I9",
+                            event.atMicros(),
+                            replicaId,
+                            sequence,
+                            "replica " + replicaId + " has diverged and was never given the state of the others"));
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package org.kingcobra.sim.internal.check;
+
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+
+/**
+ * I13: what others can make a correct replica keep stays within what the settings allow. Who starts again from the older of its two
+ * snapshots has its votes after the newer one as well, until it has come to that again.
+ */
+final class Bounds implements Check {
+    private final Facts facts;
+    private final Violations findings;
+    private final TreeMap<Integer, Long> stable = new TreeMap<>();
+    /** What was stable before the last start, of those that have not come to it again. */
+    private final TreeMap<Integer, Long> stableBefore = new TreeMap<>();
+
+    Bounds(Facts facts, Violations findings) {
+        this.facts = facts;
+        this.findings = findings;
+    }
+
+    @Override
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        stableBefore.put(replicaId, stable.getOrDefault(replicaId, 0L));
+    }
+
+    @Override
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        stable.merge(replicaId, sequence, Math::max);
+        stableBefore.computeIfPresent(replicaId, (any, before) -> sequence < before ? before : null);
+    }
+
+    @Override
+    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+        expect(
+                atMicros,
+                replicaId,
+                "pending envelopes",
+                usage.pendingEnvelopes(),
+                facts.settings().pendingEnvelopesMax());
+        long snapshots = stableBefore.containsKey(replicaId) ? 2 : 1;
+        expect(atMicros, replicaId, "open sequences", usage.openSequences(), snapshots * facts.openMax());
+        expect(atMicros, replicaId, "states", usage.states(), facts.statesMax());
+    }
+
+    private void expect(long atMicros, int replicaId, String what, long kept, long most) {
+        if (facts.isHonest(replicaId) && kept > most) {
+            findings.add(new Violation("I13", atMicros, replicaId, 0, "it keeps " + kept + " " + what + " of " + most));
+        }
+    }
+}

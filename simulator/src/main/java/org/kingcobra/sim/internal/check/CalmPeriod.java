@@ -1,0 +1,38 @@
+package org.kingcobra.sim.internal.check;
+
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+
+/**
+ * The start of a run, for as long as its links are timely and no replica is faulty. Only then is speed promised (I25, I26).
+ *
+ * @param untilMicros its end; 0 if the run is never calm
+ * @param linkMicros a delay that no message exceeds meanwhile, but for a negligible chance
+ * @param stepNanos the price of one step of metered work
+ */
+public record CalmPeriod(long untilMicros, long linkMicros, long stepNanos) {
+    public static final CalmPeriod NONE = new CalmPeriod(0, 0, 0);
+
+    /** The protocol promises that a batch works no longer (docs/PROTOCOL.md, "Admission"). A longer one excuses nothing. */
+    private static final long BATCH_WORK_MICROS_MAX = 48_000;
+
+    /** Frames, signatures, syncs and a preempted thread, for one batch. */
+    private static final long BATCH_OVERHEAD_MICROS = 4_000;
+
+    static long steps(Execution batch) {
+        return batch.work().stream().mapToLong(EnvelopeWork::steps).sum();
+    }
+
+    /** The time from one batch to the next, where none has more steps than these. */
+    long batchMicros(long steps) {
+        return Math.min(BATCH_WORK_MICROS_MAX, steps * stepNanos / 1_000) + linkMicros + BATCH_OVERHEAD_MICROS;
+    }
+
+    /** Whether the timeouts leave a correct leader time for such batches: W + n of them for an envelope, and one for a PING. */
+    boolean hasTimeFor(long steps, OrderSettings settings, int replicas) {
+        long batchMicros = batchMicros(steps);
+        return (settings.window() + replicas) * batchMicros <= settings.leaderTimeoutMicros() * 3 / 4
+                && batchMicros + linkMicros <= settings.pingTimeoutMicros();
+    }
+}

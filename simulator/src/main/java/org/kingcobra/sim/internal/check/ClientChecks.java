@@ -1,0 +1,212 @@
+package org.kingcobra.sim.internal.check;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+
+/** Invariants of what clients see: right answers, in real-time order, never lost, and in time. */
+final class ClientChecks {
+    private ClientChecks() {}
+
+    /** I9: once all is healed, every operation of an honest client ends within a bound, which the simulation sets. */
+    static final class Liveness implements Check {
+        private final Violations findings;
+
+        Liveness(Violations findings) {
+            this.findings = findings;
+        }
+
+        @Override
+        public void ended(Ending event) {
+            event.unanswered()
+                    .forEach(waiting -> findings.add(new Violation(
+                            "I9",
+                            event.atMicros(),
+                            waiting.node(),
+                            0,
+                            "operation " + waiting.operation() + " has waited since " + waiting.sinceMicros()
+                                    + " us and everything is healed")));
+        }
+    }
+
+    /** I8: what a client was told of is, in the end, in the state of every correct replica that runs, whatever crashed. */
+    static final class Permanence implements Check {
+        private final Reexecution reexecution;
+        private final Facts facts;
+        private final Violations findings;
+        private final List<Answered> answers = new ArrayList<>();
+
+        Permanence(Reexecution reexecution, Facts facts, Violations findings) {
+            this.reexecution = reexecution;
+            this.facts = facts;
+            this.findings = findings;
+        }
+
+        @Override
+        public void answered(Answered event) {
+            answers.add(event);
+        }
+
+        @Override
+        public void ended(Ending event) {
+            long last = 0;
+            for (Answered answer : answers) {
+
+                Optional<Windows.Taken> taken = reexecution
+                        .windows()
+                        .taken(answer.operation(answer.replies().size() - 1));
+                last = Math.max(last, taken.map(Windows.Taken::sequence).orElse(0L));
+            }
+            for (Standing standing : event.replicas()) {
+                long executed = standing.host().map(host -> host.sequence()).orElse(Long.MAX_VALUE);
+                if (facts.isCorrect(standing.replicaId()) && executed < last) {
+                    findings.add(new Violation(
+                            "I8",
+                            event.atMicros(),
+                            standing.replicaId(),
+                            last,
+                            "clients were told of this batch, and replica " + standing.replicaId() + " ends at "
+                                    + executed));
+                }
+            }
+        }
+    }
+
+    /**
+     * I7 for what is ordered: the order is total, so it is enough that no operation stands after one that was asked for after it had
+     * ended. Linear in the number of operations, but for sorting.
+     */
+    static final class RealTimeOrder implements Check {
+        private record Ended(int node, OperationId operation, long askedMicros, long endedMicros, long sequence) {}
+
+        private final Reexecution reexecution;
+        private final Violations findings;
+        private final Map<OperationId, Long> askedMicros = new HashMap<>(); // never iterated
+        private final List<Answered> answers = new ArrayList<>();
+
+        RealTimeOrder(Reexecution reexecution, Violations findings) {
+            this.reexecution = reexecution;
+            this.findings = findings;
+        }
+
+        @Override
+        public void signed(Signed event) {
+
+            for (int i = 0; i < event.envelope().operations().size() && event.honest(); i++) {
+                askedMicros.putIfAbsent(event.envelope().operationId(i), event.atMicros());
+            }
+        }
+
+        @Override
+        public void answered(Answered event) {
+            answers.add(event);
+        }
+
+        @Override
+        public void ended(Ending event) {
+            List<Ended> byEnd = new ArrayList<>();
+            answers.forEach(answer -> addOperations(answer, byEnd));
+            byEnd.sort(Comparator.comparingLong(Ended::endedMicros));
+            List<Ended> byStart = new ArrayList<>(byEnd);
+            byStart.sort(Comparator.comparingLong(Ended::askedMicros));
+            int before = 0;
+            Optional<Ended> latest = Optional.empty();
+            for (Ended operation : byStart) {
+                for (; byEnd.get(before).endedMicros() < operation.askedMicros(); before++) {
+                    Ended other = byEnd.get(before);
+                    latest = latest.filter(known -> known.sequence() >= other.sequence())
+                            .or(() -> Optional.of(other));
+                }
+                latest.filter(known -> known.sequence() >= operation.sequence())
+                        .ifPresent(known -> findings.add(violation(operation, known)));
+            }
+        }
+
+        private void addOperations(Answered answer, List<Ended> to) {
+            for (int i = 0; i < answer.replies().size(); i++) {
+                OperationId id = answer.operation(i);
+                Optional<Windows.Taken> taken = reexecution.windows().taken(id);
+                Optional<Long> asked = Optional.ofNullable(askedMicros.get(id));
+                if (taken.isPresent() && asked.isPresent()) {
+                    to.add(new Ended(
+                            answer.node(),
+                            id,
+                            asked.get(),
+                            answer.atMicros(),
+                            taken.get().sequence()));
+                }
+            }
+        }
+
+        private static Violation violation(Ended operation, Ended earlier) {
+            return new Violation(
+                    "I7",
+                    operation.endedMicros(),
+                    operation.node(),
+                    operation.sequence(),
+                    "operation " + operation.operation().number() + " of "
+                            + operation.operation().client()
+                            + " was asked for when operation "
+                            + earlier.operation().number() + " of "
+                            + earlier.operation().client() + " had ended at sequence " + earlier.sequence()
+                            + ", and stands before it");
+        }
+    }
+
+    /** The clients' half of I6: what an honest client believes is what the operation came to in the group's order. */
+    static final class Replies implements Check {
+        private final Reexecution reexecution;
+        private final Violations findings;
+        private final List<Answered> unknown = new ArrayList<>();
+
+        Replies(Reexecution reexecution, Violations findings) {
+            this.reexecution = reexecution;
+            this.findings = findings;
+        }
+
+        @Override
+        public void answered(Answered event) {
+            if (!isKnown(event)) {
+                unknown.add(event); // perhaps its batch is known and one before it is not
+            }
+        }
+
+        private boolean isKnown(Answered event) {
+            for (int i = 0; i < event.replies().size(); i++) {
+                var taken = reexecution.windows().taken(event.operation(i));
+                if (taken.isEmpty()) {
+                    return false;
+                }
+                Reply told = event.replies().get(i);
+                if (!taken.get().reply().equals(told) && reexecution.isOn()) {
+                    add(event, i, taken.get().sequence(), "was told of another result than the group came to");
+                }
+            }
+            return true;
+        }
+
+        @Override
+        public void ended(Ending event) {
+            unknown.stream()
+                    .filter(answer -> reexecution.isOn() && !isKnown(answer))
+                    .forEach(answer -> add(answer, 0, 0, "was told of a result, and no correct replica executed it"));
+        }
+
+        private void add(Answered event, int index, long sequence, String what) {
+            findings.add(new Violation(
+                    "I6",
+                    event.atMicros(),
+                    event.node(),
+                    sequence,
+                    "the client of operation " + event.operation(index).number() + " " + what));
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package org.kingcobra.sim.internal.check;
+
+import static org.kingcobra.bft.model.Invariants.check;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Check.Judged;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.byzantine.Votes;
+
+/**
+ * I18: what every voter must decide alike, whatever it has executed since (docs/PROTOCOL.md, sections 2 and 6). A batch has one
+ * verdict at a sequence, and a membership that was ordered at s decides from s+W on. A replica that errs here seldom does harm in the
+ * same run, so the rule is checked and not the harm.
+ */
+final class CommonRules implements Check {
+    private static final Set<SignedKind> ABOUT_A_SEQUENCE =
+            EnumSet.of(SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT);
+
+    private record Question(long sequence, Digest batch) {}
+
+    private final Facts facts;
+    private final Violations findings;
+    private final Map<Question, Judged> verdicts = new HashMap<>(); // never iterated
+    /** The first sequence of each membership. */
+    private final TreeMap<Long, Long> begins = new TreeMap<>(Map.of(0L, 1L));
+
+    CommonRules(Facts facts, Violations findings) {
+        this.facts = facts;
+        this.findings = findings;
+    }
+
+    @Override
+    public void judged(Judged event) {
+        Judged first = verdicts.putIfAbsent(new Question(event.sequence(), event.batch()), event);
+        if (first != null && first.verdict() != event.verdict()) {
+            add(
+                    event.atMicros(),
+                    event.replicaId(),
+                    event.sequence(),
+                    "replica " + event.replicaId() + " takes a batch for " + event.verdict() + ", and replica "
+                            + first.replicaId() + " for " + first.verdict());
+        }
+    }
+
+    /** The first replica that executes the change is the first that can know of it. */
+    @Override
+    public void executed(Executed event) {
+        long newest = Membership.countOf(event.host().newestMembership().id());
+        if (newest == begins.lastKey() + 1) {
+            begins.put(newest, event.sequence() + facts.settings().window());
+        }
+    }
+
+    @Override
+    public void said(long atMicros, int replicaId, Message message) {
+        Votes.in(message)
+                .filter(vote -> vote.replica() == replicaId && ABOUT_A_SEQUENCE.contains(vote.kind()))
+                .ifPresent(vote -> check(atMicros, vote));
+    }
+
+    private void check(long atMicros, Vote vote) {
+        if (facts.isHonest(vote.replica()) && !facts.voters(vote.slot()).contains(vote.replica())) {
+            add(atMicros, vote.replica(), vote.slot().sequence(), "it votes in a configuration where it is no voter");
+        }
+        long membership = Membership.countOf(vote.slot().membership());
+        long sequence = vote.slot().sequence();
+        long first = begins.getOrDefault(membership, 0L);
+        long end = begins.getOrDefault(membership + 1, Long.MAX_VALUE);
+        if (facts.isCorrect(vote.replica()) && (sequence < first || sequence >= end)) {
+            add(
+                    atMicros,
+                    vote.replica(),
+                    sequence,
+                    "replica " + vote.replica() + " signs " + vote.kind() + " in membership " + membership
+                            + ", which decides from " + first + (end == Long.MAX_VALUE ? "" : " to " + (end - 1)));
+        }
+    }
+
+    private void add(long atMicros, int replicaId, long sequence, String what) {
+        findings.add(new Violation("I18", atMicros, replicaId, sequence, what));
+    }
+}

@@ -1,0 +1,55 @@
+package org.kingcobra.sim.internal.check;
+
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+
+/** I25: with timely links and no faulty replica, no leader is replaced before its term ends, whatever the clients send. */
+public final class FullTerms implements Check {
+    private final Facts facts;
+    private final CalmPeriod calm;
+    private final Violations findings;
+    private long batchStepsMax;
+    private long regency;
+
+    /** When the leader sent its SYNC. No replica's term begins earlier. */
+    private long sinceMicros;
+
+    public FullTerms(Facts facts, CalmPeriod calm, Violations findings) {
+        this.facts = facts;
+        this.calm = calm;
+        this.findings = findings;
+    }
+
+    @Override
+    public void executed(Executed event) {
+        batchStepsMax = Math.max(batchStepsMax, CalmPeriod.steps(event.execution()));
+    }
+
+    @Override
+    public void said(long atMicros, int replicaId, Message message) {
+        if (atMicros < calm.untilMicros()
+                && message instanceof Message.Sync sync
+                && sync.slot().regency() > regency) {
+            judge(atMicros, replicaId, sync.slot());
+            regency = sync.slot().regency();
+            sinceMicros = atMicros;
+        }
+    }
+
+    private void judge(long atMicros, int replicaId, Slot next) {
+        long termsMicros = (next.regency() - regency) * facts.settings().termMicros();
+        if (atMicros - sinceMicros < termsMicros
+                && calm.hasTimeFor(batchStepsMax, facts.settings(), facts.replicas())) {
+            findings.add(new Violation(
+                    "I25",
+                    atMicros,
+                    replicaId,
+                    0,
+                    "regency " + next.regency() + " starts " + (atMicros - sinceMicros) + " us after regency " + regency
+                            + ", and a term is " + facts.settings().termMicros() + " us"));
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package org.kingcobra.sim.internal.check;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+
+/**
+ * I24: the replicated record convicts no honest replica (docs/PROTOCOL.md, rules 20 and 21). Only convicted voters are skipped
+ * as leaders, and at most f. Standbys replace only convicted voters, and at most f.
+ */
+final class Justice implements Check {
+    private final Facts facts;
+    private final Violations findings;
+
+    /** The seats whose disk has deceived them at some time. The proof may be ordered after they have recovered. */
+    private final Set<Integer> deceived = new TreeSet<>();
+
+    /** The first violation of each rule. */
+    private final TreeMap<String, Violation> found = new TreeMap<>();
+
+    /** The latest reply of an honest replica that no host has judged yet. */
+    private Optional<Told> unjudged = Optional.empty();
+
+    private long checked;
+
+    Justice(Facts facts, Violations findings) {
+        this.facts = facts;
+        this.findings = findings;
+    }
+
+    @Override
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        if (!facts.isAccountable(replicaId)) {
+            deceived.add(replicaId);
+        }
+    }
+
+    @Override
+    public void told(Told event) {
+        if (isBlameless(event.replica())) {
+            unjudged = Optional.of(event);
+        }
+    }
+
+    private boolean isBlameless(int replicaId) {
+        return facts.isAccountable(replicaId) && !deceived.contains(replicaId);
+    }
+
+    /** The leaders of honest replicas must follow the membership's list of skipped voters. */
+    @Override
+    public void said(long atMicros, int replicaId, Message message) {
+        Optional<Vote> proposal = message instanceof Message.Propose whole
+                ? Optional.of(whole.vote())
+                : message instanceof Message.ProposeDigests digests ? Optional.of(digests.vote()) : Optional.empty();
+        proposal.filter(vote -> vote.replica() == replicaId && facts.isHonest(replicaId))
+                .map(Vote::slot)
+                .filter(slot -> !facts.seats().skipped(slot.membership()).isEmpty() && facts.leader(slot) != replicaId)
+                .ifPresent(slot -> found.putIfAbsent(
+                        "turn",
+                        new Violation(
+                                "I24",
+                                atMicros,
+                                replicaId,
+                                slot.sequence(),
+                                "replica " + replicaId + " leads out of turn while a voter is skipped")));
+    }
+
+    /** I1 compares the replicas' states, so each batch is checked at the first replica that executes it. */
+    @Override
+    public void executed(Executed event) {
+        if (event.sequence() <= checked) {
+            return;
+        }
+        checked = event.sequence();
+        // Any client could submit an honest reply as evidence, so the host is asked about one for each batch.
+        unjudged.filter(told -> event.host().wouldConvict(CoreCommands.accuseOfReply(told.reply(), 0)))
+                .ifPresent(told -> add(event, "a true reply would convict its signer", "replica " + told.replica()));
+        unjudged = Optional.empty();
+        FaultRecord record = event.host().faultRecord();
+        for (Conviction conviction : record.convictions()) {
+            if (isBlameless(conviction.replica())) {
+                add(event, "an honest replica is convicted", conviction);
+            }
+        }
+        List<ClientId> convicted =
+                record.convictions().stream().map(Conviction::key).toList();
+        Configuration newest = event.host().configurations().newest();
+        List<Integer> skipped = event.host().newestMembership().skipped();
+        if (skipped.size() > Facts.faultyMax(newest.voters())) {
+            add(event, "more than f voters are skipped", skipped);
+        } else if (!skipped.stream()
+                .allMatch(replicaId ->
+                        newest.key(replicaId).filter(convicted::contains).isPresent())) {
+            add(event, "a voter is skipped without a conviction", skipped);
+        }
+        checkTakeOvers(event, convicted);
+    }
+
+    /** No simulated authority removes a replica of a group with standbys, or resumes replacements. */
+    private void checkTakeOvers(Executed event, List<ClientId> convicted) {
+        Configuration first = event.host().configurations().numbered(0).orElseThrow();
+        Configuration newest = event.host().configurations().newest();
+        if (first.members().size() == first.voters().size()) {
+            return;
+        }
+        List<Integer> gone = first.members().keySet().stream()
+                .filter(replicaId -> newest.holder(replicaId).isEmpty())
+                .toList();
+        if (gone.size() > Facts.faultyMax(first.voters())
+                || newest.voters().size() != first.voters().size()) {
+            add(event, "standbys have not replaced at most f voters, one each", newest);
+        } else if (!gone.stream()
+                .allMatch(replicaId -> convicted.contains(first.key(replicaId).orElseThrow()))) {
+            add(event, "a voter is replaced without a conviction", gone);
+        }
+    }
+
+    private void add(Executed event, String rule, Object details) {
+        found.computeIfAbsent(
+                rule,
+                unused -> new Violation(
+                        "I24", event.atMicros(), event.replicaId(), event.sequence(), rule + ": " + details));
+    }
+
+    /** A service that is not deterministic convicts honest replicas, and I1 reports that cause. */
+    @Override
+    public void ended(Ending event) {
+        if (!findings.has("I1")) {
+            found.values().forEach(findings::add);
+        }
+    }
+}

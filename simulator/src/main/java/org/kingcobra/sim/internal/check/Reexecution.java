@@ -1,0 +1,303 @@
+package org.kingcobra.sim.internal.check;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Ordered.Origin;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Check.Ending;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Check.Signed;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.Agreement.Divergence;
+import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
+
+/**
+ * I2, I3 and the replicas' half of I6: executes the group's history once more, in order, by the plain rules of {@link Windows} and
+ * the workload's {@link Model}, and compares every answer. Stops at the first that differs, since all later ones may.
+ */
+final class Reexecution implements Check, Order {
+    /** The mounts, how many clients are remembered, how it must answer, and what need not have been asked for. */
+    record Services(
+            Set<Integer> tags,
+            ExecutionLimits rules,
+            Model model,
+            Function<ByteString, Optional<Envelope>> signedByReplicas,
+            AgreedClock clock) {}
+
+    private static final long NOTHING = -1;
+
+    private final SignedEnvelopes asked;
+    private final History history;
+    private final Services services;
+    private final Violations findings;
+    private final Windows windows;
+    private Optional<Violation> suspicion = Optional.empty();
+    private boolean stopped;
+
+    Reexecution(SignedEnvelopes asked, History history, Services services, Violations findings) {
+        this.asked = asked;
+        this.history = history;
+        this.services = services;
+        this.findings = findings;
+        this.windows = new Windows(services.rules(), services.clock()::isSeated);
+    }
+
+    /** What the operations came to, so far. */
+    Windows windows() {
+        return windows;
+    }
+
+    /** Whether it still follows the group. */
+    boolean isOn() {
+        return !stopped;
+    }
+
+    @Override
+    public long lastSequence() {
+        return stopped ? NOTHING : history.replayed();
+    }
+
+    @Override
+    public OptionalLong placeOf(OperationId id, RequestedOperation operation) {
+        return windows.taken(id)
+                .filter(taken -> taken.operation().equals(operation))
+                .map(taken -> OptionalLong.of(taken.place()))
+                .orElse(OptionalLong.empty());
+    }
+
+    @Override
+    public void executed(Executed event) {
+        for (Executed next : history.takeNext()) {
+            if (!stopped) {
+                new OneBatch(next).replay();
+            }
+        }
+    }
+
+    /** A service that is not deterministic differs from its model as well, but that is not what is wrong with it. */
+    @Override
+    public void ended(Ending event) {
+        suspicion.filter(unused -> !findings.has("I1")).ifPresent(findings::add);
+    }
+
+    private void violation(String invariant, Executed event, String what) {
+        stopped = true;
+        Violation found = new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what);
+        if (invariant.equals("I6")) {
+            suspicion = Optional.of(found);
+        } else {
+            findings.add(found);
+        }
+    }
+
+    /** One batch on its way. */
+    private final class OneBatch {
+        private final Executed event;
+        private final List<EnvelopeReply> told = new ArrayList<>();
+        private int place;
+        private int command;
+
+        OneBatch(Executed event) {
+            this.event = event;
+            event.execution().leaves().forEach(answer -> reply(answer.leaf()).ifPresent(told::add));
+        }
+
+        void replay() {
+            services.clock().beginBatch(event.sequence());
+            replayAll();
+            if (!stopped) {
+                services.clock().endBatch(event);
+            }
+        }
+
+        private void replayAll() {
+            for (ByteString bytes : event.envelopes()) {
+                Optional<Envelope> genuine = asked.find(bytes)
+                        .map(Signed::envelope)
+                        .or(() -> services.signedByReplicas().apply(bytes));
+                if (genuine.filter(this::isPossible).isPresent()) {
+                    replay(genuine.get());
+                }
+                if (stopped) {
+                    return;
+                }
+            }
+            if (place < told.size()) {
+                EnvelopeReply extra = told.get(place);
+                violation("I2", event, executed(extra, 0) + ", which its client has not signed");
+            }
+        }
+
+        /** Nobody can have used so high a number yet; such an envelope changes nothing. */
+        private boolean isPossible(Envelope envelope) {
+            return envelope.end() - 1 <= Limits.operationMax(event.sequence());
+        }
+
+        private void replay(Envelope envelope) {
+            Optional<EnvelopeReply> reply = place < told.size() ? Optional.of(told.get(place)) : Optional.empty();
+            place++;
+            if (reply.isEmpty()) {
+                violation("I6", event, "an envelope of " + envelope.client() + " is ordered and not answered");
+            } else if (!reply.get().getClient().equals(envelope.client().key())
+                    || reply.get().getInstance() != envelope.sender().id()
+                    || reply.get().getFirstOperation() != envelope.firstOperation()
+                    || reply.get().getResultsCount() != envelope.operations().size()) {
+                violation("I2", event, executed(reply.get(), 0) + ", which its client has not signed in this batch");
+            } else {
+                replay(envelope, reply.get());
+            }
+        }
+
+        private void replay(Envelope envelope, EnvelopeReply reply) {
+            windows.open(envelope, services.clock().isFounder(envelope.client()));
+            int end = firstPutOff(reply);
+            for (int i = 0; i < end && !stopped; i++) {
+                OperationResult result = reply.getResults(i);
+                Reply actual = new Reply(result.getEffective(), result.getStatus(), result.getResult());
+                Optional<Reply> known = windows.answer(envelope, i);
+                Optional<Reply> expected = known;
+                if (known.isEmpty()) {
+                    expected = execute(envelope, i, actual);
+                    if (!isPutOff(envelope.operations().get(i), actual)) {
+                        windows.take(envelope, i, expected.orElse(actual), event.sequence());
+                    }
+                }
+                if (expected.isPresent() && !expected.get().equals(actual)) {
+                    compare(reply, i, expected.get(), known.isPresent());
+                }
+            }
+        }
+
+        /** A batch that has run out of work answers AHEAD to the rest of an envelope, but never to its own first command. */
+        private int firstPutOff(EnvelopeReply reply) {
+            int end = reply.getResultsCount();
+            while (services.model().exhaustsBatches()
+                    && end > (command == 0 ? 1 : 0)
+                    && reply.getResults(end - 1).equals(result(Reply.refused(CoreStatus.AHEAD)))) {
+                end--;
+            }
+            return end;
+        }
+
+        /** Until another change of the membership has taken effect. */
+        private boolean isPutOff(RequestedOperation operation, Reply actual) {
+            return operation.service() == CoreCommands.TAG && actual.is(CoreStatus.CHANGE_PENDING);
+        }
+
+        private Optional<Reply> execute(Envelope envelope, int index, Reply actual) {
+            RequestedOperation operation = envelope.operations().get(index);
+            int number = command++;
+            if (operation.service() == CoreCommands.TAG) {
+                readClock(envelope, index);
+                return Optional.empty();
+            }
+            if (operation.service() != NamedRequest.TAG && !services.tags().contains(operation.service())) {
+                return Optional.of(Reply.refused(CoreStatus.UNKNOWN_SERVICE));
+            }
+            Ordered command = new Ordered(
+                    event.sequence(),
+                    number,
+                    envelope.operationId(index),
+                    operation.payload(),
+                    services.clock().nowMicros(),
+                    new Origin(envelope.bytes(), index));
+            Optional<Reply> expected = services.model().apply(operation.service(), command);
+            services.model().answered(operation.service(), command, actual);
+            return expected;
+        }
+
+        private void readClock(Envelope envelope, int index) {
+            boolean isOfReplica =
+                    services.signedByReplicas().apply(envelope.bytes()).isPresent();
+            try {
+                HostCommand host =
+                        HostCommand.parseFrom(envelope.operations().get(index).payload());
+                boolean advances = isOfReplica
+                        && host.hasClockReading()
+                        && services.clock()
+                                .take(
+                                        envelope.client(),
+                                        windows.isLatest(envelope, index),
+                                        host.getClockReading().getEpochMicros());
+                if (advances) {
+                    services.model().onTime(services.clock().nowMicros());
+                }
+            } catch (InvalidProtocolBufferException e) {
+                // a dishonest client's junk, which moves no clock
+            }
+        }
+
+        private void compare(EnvelopeReply reply, int index, Reply expected, boolean wasTaken) {
+            boolean again = wasTaken
+                    && !expected.is(CoreStatus.EXPIRED)
+                    && !expected.is(CoreStatus.AHEAD)
+                    && !expected.is(CoreStatus.CONFLICT);
+            if (again) {
+                violation("I3", event, executed(reply, index) + " again, and it came to something else than before");
+            } else if (wasTaken) {
+                violation("I3", event, executed(reply, index) + ", which came to " + results(reply, index, expected));
+            } else {
+                violation(
+                        "I6",
+                        event,
+                        operation(reply, index) + " is the first to differ: at replica " + event.replicaId()
+                                + " it came to " + results(reply, index, expected));
+            }
+        }
+
+        private String results(EnvelopeReply reply, int index, Reply expected) {
+            OperationResult actual = reply.getResults(index);
+            OperationResult right = result(expected);
+            return Divergence.text(actual, right) + " where it should come to " + Divergence.text(right, actual);
+        }
+
+        private String executed(EnvelopeReply reply, int index) {
+            return "replica " + event.replicaId() + " executed " + operation(reply, index);
+        }
+
+        private String operation(EnvelopeReply reply, int index) {
+            return "operation " + (reply.getFirstOperation() + index) + " of client "
+                    + Divergence.abbreviated(reply.getClient());
+        }
+    }
+
+    private static OperationResult result(Reply reply) {
+        return OperationResult.newBuilder()
+                .setEffective(reply.effective())
+                .setStatus(reply.status())
+                .setResult(reply.result())
+                .build();
+    }
+
+    private static Optional<EnvelopeReply> reply(ByteString leaf) {
+        try {
+            Leaf parsed = Leaf.parseFrom(leaf);
+            return parsed.hasReply() ? Optional.of(parsed.getReply()) : Optional.empty();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package org.kingcobra.sim.internal.check;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+
+/**
+ * I1 with the bytes that differ: the whole states of correct replicas at equal sequences. That takes time in proportion to the state, so
+ * it is for tests of one service, and looks at one batch of a few.
+ */
+public final class StateComparison implements Check {
+    private record First(int replicaId, StateImage state) {}
+
+    private final int everySequences;
+    private final Violations findings;
+    private final TreeMap<Long, First> states = new TreeMap<>();
+
+    /** @param everySequences at how many sequences one is compared */
+    public StateComparison(int everySequences, Violations findings) {
+        this.everySequences = everySequences;
+        this.findings = findings;
+    }
+
+    @Override
+    public void executed(Executed event) {
+        if (event.sequence() % everySequences != 0) {
+            return;
+        }
+        StateImage state = event.host().snapshot();
+        First first = states.putIfAbsent(event.sequence(), new First(event.replicaId(), state));
+        if (first != null && !first.state().equals(state)) {
+            between(first.state(), state)
+                    .ifPresent(difference -> findings.add(new Violation(
+                            "I1",
+                            event.atMicros(),
+                            event.replicaId(),
+                            event.sequence(),
+                            "replica " + first.replicaId() + " and replica " + event.replicaId()
+                                    + " have different states after equal batches: " + difference)));
+        }
+    }
+
+    /** Where the first collection that differs does so first. */
+    static Optional<String> between(StateImage one, StateImage other) {
+        SortedMap<String, List<Page>> others = other.byCollection();
+        for (Map.Entry<String, List<Page>> collection : one.byCollection().entrySet()) {
+            List<Page> second = others.getOrDefault(collection.getKey(), List.of());
+            if (!collection.getValue().equals(second)) {
+                return Optional.of("in " + collection.getKey() + " "
+                        + Bytes.firstDifference(bytes(collection.getValue()), bytes(second)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static ByteString bytes(List<Page> pages) {
+        return ByteString.copyFrom(pages.stream().map(Page::bytes).toList());
+    }
+
+    /** Two pieces of bytes that should be equal, for people: where they differ first, and what stands there. */
+    public static final class Bytes {
+        private static final int SHOWN_BYTES = 40;
+        /** Of what is alike before the first difference, where there is too much to show. */
+        private static final int ALIKE_BYTES = 8;
+
+        private Bytes() {}
+
+        /** Where the two differ first, and both from there on. */
+        public static String firstDifference(ByteString one, ByteString other) {
+            int at = Arrays.mismatch(one.toByteArray(), other.toByteArray());
+            return "byte " + at + " is the first that differs, in " + shown(one, other) + " and " + shown(other, one);
+        }
+
+        /** The part of the first that tells it from the second. */
+        static String shown(ByteString bytes, ByteString others) {
+            int from = firstShown(Arrays.mismatch(bytes.toByteArray(), others.toByteArray()));
+            int to = Math.min(bytes.size(), from + SHOWN_BYTES);
+            return (from > 0 ? "'..." : "'")
+                    + TextFormat.escapeBytes(bytes.substring(from, to))
+                    + (to < bytes.size() ? "...'" : "'");
+        }
+
+        private static int firstShown(int firstDifferent) {
+            return firstDifferent < SHOWN_BYTES - ALIKE_BYTES ? 0 : firstDifferent - ALIKE_BYTES;
+        }
+    }
+
+    /** I14: equal seeds, equal traces. */
+    public static final class Determinism {
+        private Determinism() {}
+
+        /** Compares the traces of two runs of one scenario. */
+        public static Optional<Violation> compare(Digest first, Digest second) {
+            return first.equals(second)
+                    ? Optional.empty()
+                    : Optional.of(new Violation(
+                            "I14",
+                            0,
+                            Violation.NOWHERE,
+                            0,
+                            "one scenario was run twice, with the traces " + first.abbreviated() + " and "
+                                    + second.abbreviated()));
+        }
+    }
+}

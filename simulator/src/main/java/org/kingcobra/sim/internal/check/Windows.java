@@ -1,0 +1,133 @@
+package org.kingcobra.sim.internal.check;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+
+/**
+ * The rules of operation numbers (docs/PROTOCOL.md, rule 16), written a second time and as plainly as they read: one
+ * entry an operation, nothing ever forgotten. Who has a place is known, since that decides which numbers have expired.
+ */
+final class Windows {
+    /**
+     * An operation that took its number, for ever.
+     *
+     * @param place among all operations
+     */
+    record Taken(RequestedOperation operation, Reply reply, long sequence, long place) {}
+
+    private static final class Window {
+        private long floor = 1;
+        private long highest;
+        /** The highest number of the key's instances whose place it has inherited. */
+        private long inherited;
+
+        long highestUsed() {
+            return Math.max(Math.max(highest, floor - 1), inherited);
+        }
+    }
+
+    private final ExecutionLimits rules;
+    private final Predicate<ClientId> keepsPlace;
+    /** Silent for longest first. */
+    private final LinkedHashMap<ClientInstance, Window> clients = new LinkedHashMap<>();
+
+    private final Map<ClientId, Window> replicas = new HashMap<>(); // never iterated
+    private final Map<OperationId, Taken> taken = new HashMap<>(); // never iterated
+    private long highestForgotten;
+    private long takenCount;
+
+    Windows(ExecutionLimits rules, Predicate<ClientId> keepsPlace) {
+        this.keepsPlace = keepsPlace;
+        this.rules = rules;
+    }
+
+    /** An envelope whose numbers have all expired gets no place for its instance. */
+    void open(Envelope envelope, boolean isReplica) {
+        if (isReplica) {
+            replicas.computeIfAbsent(envelope.client(), unused -> new Window());
+        } else if (clients.containsKey(envelope.sender()) || envelope.end() > of(envelope).floor) {
+            place(envelope);
+        }
+        of(envelope).floor = Math.max(of(envelope).floor, envelope.floor());
+    }
+
+    /** A newcomer takes the place of a silent instance if it must. No number that this one may have used counts again. */
+    private void place(Envelope envelope) {
+        Window window = of(envelope);
+        if (clients.remove(envelope.sender()) == null) {
+            List<ClientInstance> ofKey = instancesOf(envelope.client());
+            if (ofKey.size() == rules.instancesMax()) {
+                window.inherited = requireNonNull(clients.remove(ofKey.get(0))).highestUsed();
+            } else if (clients.size() == rules.clientsMax()) {
+                ClientInstance silent = clients.keySet().stream()
+                        .filter(any -> !keepsPlace.test(any.client()))
+                        .findFirst()
+                        .orElseThrow();
+                highestForgotten = Math.max(
+                        highestForgotten, requireNonNull(clients.remove(silent)).highestUsed());
+            }
+        }
+        clients.put(envelope.sender(), window);
+    }
+
+    private List<ClientInstance> instancesOf(ClientId key) {
+        return clients.keySet().stream().filter(any -> any.client().equals(key)).toList();
+    }
+
+    /** The window of the envelope's instance, or the one that it would begin with. */
+    private Window of(Envelope envelope) {
+        Window window = replicas.getOrDefault(envelope.client(), clients.get(envelope.sender()));
+        if (window == null) {
+            window = new Window();
+            window.floor = highestForgotten + 1;
+            for (ClientInstance other : instancesOf(envelope.client())) {
+                window.floor = Math.max(window.floor, requireNonNull(clients.get(other)).inherited + 1);
+            }
+        }
+        return window;
+    }
+
+    /** What the number alone decides; empty if the operation is to be executed. */
+    Optional<Reply> answer(Envelope envelope, int index) {
+        long number = envelope.firstOperation() + index;
+        if (number < of(envelope).floor) {
+            return Optional.of(Reply.refused(CoreStatus.EXPIRED));
+        }
+        return taken(envelope.operationId(index))
+                .map(earlier -> earlier.operation().equals(envelope.operations().get(index))
+                        ? earlier.reply()
+                        : Reply.refused(CoreStatus.CONFLICT));
+    }
+
+    /** Whether no operation of the client with a higher number was executed. */
+    boolean isLatest(Envelope envelope, int index) {
+        return envelope.firstOperation() + index > of(envelope).highest;
+    }
+
+    void take(Envelope envelope, int index, Reply reply, long sequence) {
+        Window window = of(envelope);
+        long number = envelope.firstOperation() + index;
+        window.highest = Math.max(window.highest, number);
+        taken.put(
+                envelope.operationId(index),
+                new Taken(envelope.operations().get(index), reply, sequence, takenCount++));
+    }
+
+    Optional<Taken> taken(OperationId operation) {
+        return Optional.ofNullable(taken.get(operation));
+    }
+}

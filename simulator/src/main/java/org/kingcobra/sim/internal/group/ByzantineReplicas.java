@@ -1,0 +1,227 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.transfer.TransferCodec;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
+import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Place;
+import org.kingcobra.sim.internal.byzantine.FalseAnswer;
+import org.kingcobra.sim.internal.byzantine.Plot;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.kernel.SimNetwork;
+import org.kingcobra.sim.random.RandomStream;
+
+/** Puts faulty replicas into the seats of a group. */
+final class ByzantineReplicas {
+    private final SimGroup group;
+    private final TreeMap<Integer, ByzantineReplica> byzantine = new TreeMap<>();
+    private final TreeMap<Behaviour, Long> told = new TreeMap<>();
+    private final Plot plot;
+
+    ByzantineReplicas(SimGroup group) {
+        this.group = group;
+        this.plot = new Plot(group.random("plot"));
+    }
+
+    /** How often each behaviour took effect. */
+    SortedMap<Behaviour, Long> told() {
+        return told;
+    }
+
+    /** The seat behaves like this between two moments; several behaviours compose. */
+    void misbehave(int replicaId, Behaviour behaviour, long fromMicros, long toMicros) {
+        ByzantineReplica faulty = byzantine.computeIfAbsent(replicaId, this::seated);
+        group.after(fromMicros - group.nowMicros(), () -> faulty.begin(behaviour));
+        group.after(toMicros - group.nowMicros(), () -> faulty.end(behaviour));
+    }
+
+    private ByzantineReplica seated(int replicaId) {
+        ByzantineReplica faulty = new ByzantineReplica(new SeatInGroup(replicaId));
+        group.network().tap(replicaId, new Mouth(replicaId, faulty));
+        return faulty;
+    }
+
+    /** What leaves the node goes through the faulty replica. */
+    private final class Mouth implements SimNetwork.Tap<SimMessage> {
+        private final int replicaId;
+        private final ByzantineReplica faulty;
+        private final TreeMap<Integer, SimMessage.Read> asked = new TreeMap<>();
+
+        Mouth(int replicaId, ByzantineReplica faulty) {
+            this.replicaId = replicaId;
+            this.faulty = faulty;
+        }
+
+        @Override
+        public void receive(int from, SimMessage message) {
+            boolean isForAll = true;
+            if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
+                isForAll = faulty.heard(from, ordering.message());
+            } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
+                faulty.heard(from, transfer.message());
+            } else if (message instanceof SimMessage.Request request) {
+                isForAll = faulty.requested(from, request.bytes());
+            } else if (message instanceof SimMessage.Read read) {
+                asked.put(from, read);
+            }
+            if (isForAll) {
+                group.network().handTo(from, replicaId, message);
+            }
+        }
+
+        @Override
+        public void send(int to, SimMessage message) {
+            if (message instanceof SimMessage.Ordering ordering) {
+                faulty.send(to, ordering.message());
+            } else if (message instanceof SimMessage.Answer answer) {
+                faulty.answer(to, answer.reply());
+            } else if (message instanceof SimMessage.Hint leader) {
+                faulty.hint(to, leader.hint());
+            } else if (message instanceof SimMessage.Transfer transfer) {
+                faulty.send(to, transfer.message());
+            } else if (message instanceof SimMessage.ReadAnswer answer && asked.containsKey(to)) {
+                ByteString query = asked.get(to).operation().payload();
+                faulty.answerRead(query, answer.answer())
+                        .ifPresent(falsified -> group.network()
+                                .transmit(replicaId, to, new SimMessage.ReadAnswer(answer.number(), falsified)));
+            } else {
+                group.network().transmit(replicaId, to, message);
+            }
+        }
+    }
+
+    /** What a faulty replica has at hand. */
+    private final class SeatInGroup implements Place {
+        private final int replicaId;
+        private final RandomStream random;
+        private Optional<Message> latest = Optional.empty();
+        private Optional<SimMessage> asRead = Optional.empty();
+        private long said;
+
+        SeatInGroup(int replicaId) {
+            this.replicaId = replicaId;
+            this.random = group.random("byzantine " + replicaId);
+        }
+
+        @Override
+        public int replicaId() {
+            return replicaId;
+        }
+
+        @Override
+        public Membership membership() {
+            return group.parties()
+                    .membership()
+                    .numbered(group.replica(replicaId)
+                            .regency()
+                            .map(Slot::membership)
+                            .orElse(0L));
+        }
+
+        @Override
+        public OrderSettings settings() {
+            return group.settings();
+        }
+
+        @Override
+        public Digest group() {
+            return group.parties().groupId();
+        }
+
+        @Override
+        public Identity identity() {
+            return group.parties().replica(replicaId);
+        }
+
+        @Override
+        public Optional<StateImage> state() {
+            return group.replica(replicaId).host().map(BatchExecutor::snapshot);
+        }
+
+        @Override
+        public RandomStream random() {
+            return random;
+        }
+
+        @Override
+        public Plot plot() {
+            return plot;
+        }
+
+        /** Through its bytes: what cannot be encoded, or reads otherwise when decoded, is not sent as it is. */
+        @Override
+        public void send(int to, Message message) {
+            if (latest.isEmpty() || latest.get() != message) { // else another peer has got the same
+                latest = Optional.of(message);
+                asRead = MessageCodec.decode(MessageCodec.encode(message)).map(SimMessage.Ordering::new);
+            }
+            asRead.ifPresent(whole -> transmit(to, whole));
+        }
+
+        @Override
+        public void answer(int client, ByteString leaf, Optional<SignedReply> honest) {
+            Optional<SignedReply> truth = honest.filter(reply -> reply.getLeaf().equals(leaf));
+            transmit(
+                    client,
+                    new SimMessage.Answer(truth.orElseGet(
+                            () -> FalseAnswer.of(group.parties().genesis(), replicaId, identity(), leaf, honest))));
+        }
+
+        @Override
+        public void send(int to, TransferMessage message) {
+            TransferCodec.decode(TransferCodec.encode(message))
+                    .ifPresent(whole -> transmit(to, new SimMessage.Transfer(whole)));
+        }
+
+        @Override
+        public void hint(int client, LeaderHint hint) {
+            transmit(client, new SimMessage.Hint(hint));
+        }
+
+        @Override
+        public void request(ByteString envelope) {
+            for (int to = 0; to < group.replicaCount(); to++) {
+                if (to != replicaId) {
+                    transmit(to, new SimMessage.Request(envelope));
+                }
+            }
+        }
+
+        private void transmit(int to, SimMessage message) {
+            if (to != replicaId) {
+                said++;
+                group.network().transmit(replicaId, to, message);
+            }
+        }
+
+        @Override
+        public long said() {
+            return said;
+        }
+
+        @Override
+        public void misbehaved(Behaviour behaviour) {
+            told.merge(behaviour, 1L, Math::addExact);
+        }
+
+        @Override
+        public void after(long delayMicros, Runnable action) {
+            group.after(delayMicros, action);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.check.CalmPeriod;
+import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
+import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
+import org.kingcobra.sim.workload.Workload;
+
+/** A run is calm while its links are timely and no replica is faulty. Clients may do anything meanwhile. */
+final class Calm {
+    /** That of production. */
+    private static final long LEADER_TIMEOUT_MICROS = 1_000_000;
+
+    private static final int ENVELOPES_PER_TIMEOUT = 16;
+
+    /** An exponential delay exceeds so many means once in 160,000 times. */
+    private static final int MEANS = 12;
+
+    private Calm() {}
+
+    /** The time until the first fault. An operator restarts replicas, and empty folders start at different times, so those runs have none. */
+    static CalmPeriod period(Scenario scenario, Workload workload) {
+        if (scenario.deployment().reconfigures() || scenario.deployment().hasEmptyFolders() || workload.isUpgraded()) {
+            return CalmPeriod.NONE;
+        }
+        long untilMicros = Long.MAX_VALUE;
+        LinkPolicy worst = LinkPolicy.CALM;
+        for (Fault fault : scenario.plan().faults()) {
+            if (fault instanceof Fault.Byzantine || fault instanceof Fault.Twins) {
+                return CalmPeriod.NONE;
+            } else if (fault instanceof Fault.Links links && isTimely(links)) {
+                worst = worst.and(links.policy());
+            } else if (!(fault instanceof Fault.ClientFault)) {
+                untilMicros = Math.min(untilMicros, fault.during().fromMicros());
+            }
+        }
+        return new CalmPeriod(
+                untilMicros, worst.delayLeastMicros() + MEANS * worst.delayMeanMicros(), CostModel.STEP_NANOS);
+    }
+
+    /** A burst of delays is a fault, and the usual delays of a run are none. */
+    private static boolean isTimely(Fault.Links links) {
+        return links.during().fromMicros() == 0
+                && links.policy().lossPpm() == 0
+                && links.policy().corruptionPpm() == 0;
+    }
+
+    /** The scenario without the faults of replicas and links, with the timeouts of production, and with eager clients. */
+    static Scenario of(Scenario drawn) {
+        List<Fault> faults = new ArrayList<>(drawn.plan().faults());
+        faults.removeIf(fault -> !(fault instanceof Fault.ClientFault));
+        faults.add(0, new Fault.Links(TimeSpan.ever(), LinkPolicy.CALM));
+        long timeout = LEADER_TIMEOUT_MICROS;
+        OrderSettings settings = drawn.settings()
+                .withTimersMicros(timeout, timeout / 2, 5 * timeout)
+                .withTermMicros(Math.max(2 * timeout, drawn.settings().termMicros()));
+        ClientLoad load = drawn.load();
+        Deployment deployment = drawn.deployment();
+        return new Scenario(
+                drawn.replicas(),
+                drawn.seed(),
+                drawn.workload(),
+                settings,
+                new ClientLoad(
+                        load.clients(),
+                        load.operationsPerClient(),
+                        load.operationsPerEnvelope(),
+                        timeout / ENVELOPES_PER_TIMEOUT,
+                        load.instances()),
+                drawn.healAtMicros(),
+                false,
+                new FaultPlan(faults),
+                Deployment.PLAIN.with(deployment.durability()).withClockMicros(deployment.clockMicros()));
+    }
+}

@@ -1,0 +1,144 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+
+/**
+ * Charges one replica for its frames, bytes, signatures and metered work. The prices are those of one core with TLS and native
+ * Ed25519. Everything is counted and nothing is timed, so a run is the same on every machine.
+ */
+final class CostModel {
+    /** One step of {@link WorkMeter}. */
+    static final long STEP_NANOS = 20;
+
+    /** Sender and receiver each pay for a frame and for its bytes. */
+    private static final long FRAME_NANOS = 10_000;
+
+    private static final long BYTE_NANOS = 4;
+    private static final long SIGN_NANOS = 11_000;
+    private static final long VERIFY_NANOS = 50_000;
+
+    private final LongConsumer nanos;
+
+    /** The simulated replicas share their verdicts on envelopes, but each pays for its own. Never iterated. */
+    private final Set<ByteString> verified = new HashSet<>();
+
+    /** @param nanos takes each charge */
+    CostModel(LongConsumer nanos) {
+        this.nanos = nanos;
+    }
+
+    /** The same check, at its price. */
+    SignatureCheck metered(SignatureCheck check) {
+        return (signer, message, signature) -> {
+            nanos.accept(VERIFY_NANOS);
+            return check.verify(signer, message, signature);
+        };
+    }
+
+    /** The same key, whose signatures have their price. */
+    Identity metered(Identity key) {
+        return new Identity() {
+            @Override
+            public ClientId id() {
+                return key.id();
+            }
+
+            @Override
+            public ByteString sign(ByteString message) {
+                nanos.accept(SIGN_NANOS);
+                return key.sign(message);
+            }
+        };
+    }
+
+    void sent(SimMessage message) {
+        nanos.accept(FRAME_NANOS + BYTE_NANOS * payloadBytes(message));
+    }
+
+    /** A replica verifies each envelope once while it is pending. A decided batch needs no check. */
+    void received(SimMessage message) {
+        sent(message);
+        if (message instanceof SimMessage.Request request) {
+            verify(request.bytes());
+        } else if (message instanceof SimMessage.Ordering ordering) {
+            if (ordering.message() instanceof Message.Forward forward) {
+                verify(forward.envelope());
+            } else if (ordering.message() instanceof Message.Propose propose) {
+                propose.batch().envelopes().forEach(this::verify);
+            } else if (ordering.message() instanceof Message.FoundBatch found) {
+                found.batch().envelopes().forEach(this::verify);
+            }
+        }
+    }
+
+    private void verify(ByteString envelope) {
+        nanos.accept(verified.add(envelope) ? VERIFY_NANOS : 0);
+    }
+
+    /** A batch costs its steps, and one signature over its answers. */
+    void executed(List<ByteString> envelopes, Execution execution) {
+        long steps = execution.work().stream().mapToLong(EnvelopeWork::steps).sum();
+        envelopes.forEach(verified::remove);
+        nanos.accept(SIGN_NANOS + STEP_NANOS * steps);
+    }
+
+    void read(long steps) {
+        nanos.accept(STEP_NANOS * steps);
+    }
+
+    /** The bytes that can be many. The price of the frame covers the rest, so no message needs to be encoded. */
+    private static long payloadBytes(SimMessage message) {
+        if (message instanceof SimMessage.Ordering ordering) {
+            return payloadBytes(ordering.message());
+        } else if (message instanceof SimMessage.Transfer transfer) {
+            return payloadBytes(transfer.message());
+        } else if (message instanceof SimMessage.Answer answer) {
+            return answer.reply().getLeaf().size();
+        }
+        return message instanceof SimMessage.Request request ? request.bytes().size() : 0;
+    }
+
+    private static long payloadBytes(Message message) {
+        if (message instanceof Message.Propose propose) {
+            return propose.batch().bytes();
+        } else if (message instanceof Message.ProposeDigests propose) {
+            return (long) Digest.BYTES * propose.envelopes().size();
+        } else if (message instanceof Message.FoundBatch found) {
+            return found.batch().bytes();
+        } else if (message instanceof Message.Decided decided) {
+            return decided.batch().bytes();
+        } else if (message instanceof Message.StopData stopData) {
+            return stopData.data().body().size();
+        } else if (message instanceof Message.Sync sync) {
+            return sync.proofs().stream()
+                    .mapToLong(proof -> proof.body().size())
+                    .sum();
+        }
+        return message instanceof Message.Forward forward ? forward.envelope().size() : 0;
+    }
+
+    private static long payloadBytes(TransferMessage message) {
+        if (message instanceof TransferMessage.FoundChunk chunk) {
+            return chunk.bytes().size();
+        } else if (message instanceof TransferMessage.FoundFile file) {
+            return file.bytes().size();
+        }
+        return message instanceof TransferMessage.FoundLinks links
+                ? links.page().size()
+                : 0;
+    }
+}

@@ -1,0 +1,203 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.report.Mark;
+
+/** Notes which paths of the protocol a run has taken. */
+final class MarkObserver implements Observer {
+    /** How near in virtual time counts as under way. */
+    private static final long NEAR_MICROS = 20_000;
+
+    private static final Map<Class<? extends Message>, Mark> MARKS = Map.of(
+            Message.Checkpoint.class, Mark.CHECKPOINT_SIGNED,
+            Message.Forward.class, Mark.ENVELOPE_FORWARDED,
+            Message.FoundBatch.class, Mark.BATCH_FETCHED,
+            Message.Decided.class, Mark.DECISION_FETCHED);
+
+    private final SimGroup group;
+    private final long logLength;
+    /** Seats that have said nothing since they started. */
+    private final BitSet silent = new BitSet();
+    /** Seats that stand still since their disks take nothing. */
+    private final TreeSet<Integer> stuck = new TreeSet<>();
+
+    private boolean healed;
+    private long highestSynced;
+    private long markedSequence;
+    private long stoppedAtMicros = Long.MIN_VALUE / 2;
+    private long checkpointAtMicros = Long.MIN_VALUE / 2;
+
+    MarkObserver(SimGroup group) {
+        this.group = group;
+        this.logLength =
+                2L * group.settings().checkpointInterval() + group.settings().window();
+    }
+
+    @Override
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        silent.set(replicaId);
+    }
+
+    @Override
+    public void sent(long atMicros, int from, int to, SimMessage message) {
+        boolean isFirst = silent.get(from);
+        silent.clear(from);
+        if (message instanceof SimMessage.Ordering ordering && !group.isFaulty(from)) {
+            said(atMicros, ordering.message());
+            if (isFirst && ordering.message() instanceof Message.Stop stop) {
+                stopped(stop.vote());
+            }
+        }
+    }
+
+    /** Before it can have timed out, or have heard others. */
+    private void stopped(Vote first) {
+        Slot slot = first.slot();
+        int left = group.parties().membership().numbered(slot.membership()).leader(slot.regency() - 1);
+        if (left == first.replica()) {
+            group.reach(Mark.STEPPED_DOWN);
+        }
+    }
+
+    private void said(long atMicros, Message message) {
+        if (message instanceof Message.Stop || message instanceof Message.StopData) {
+            stoppedAtMicros = atMicros;
+        } else if (message instanceof Message.Sync sync && sync.slot().regency() > highestSynced) {
+            synced(sync.slot().regency());
+        }
+        Optional.ofNullable(MARKS.get(message.getClass())).ifPresent(group::reach);
+    }
+
+    private void synced(long regency) {
+        group.reach(Mark.LEADER_CHANGED);
+        if (regency > highestSynced + 1) {
+            group.reach(Mark.LEADER_CHANGED_TWICE);
+        }
+        highestSynced = regency;
+    }
+
+    @Override
+    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
+        group.reach(Mark.DECIDED);
+        if (!group.isFaulty(replicaId)) {
+            group.replica(replicaId).order().ifPresent(this::markTerms);
+        }
+        if (group.replica(replicaId)
+                .host()
+                .filter(host -> host.agreedTimeMicros() > 0)
+                .isPresent()) {
+            group.reach(Mark.TIME_AGREED);
+        }
+        if (batch.sequence() > markedSequence) {
+            markedSequence = batch.sequence();
+            group.replica(replicaId).host().map(BatchExecutor::faultRecord).ifPresent(this::mark);
+        }
+    }
+
+    private void markTerms(OrderingReplica order) {
+        if (order.replacedLeaders() > 0) {
+            group.reach(Mark.LEADER_REPLACED);
+        }
+        if (order.completedTerms() > 0) {
+            group.reach(Mark.TERM_COMPLETED);
+        }
+    }
+
+    private void mark(FaultRecord record) {
+        if (!record.convictions().isEmpty()) {
+            group.reach(Mark.REPLICA_CONVICTED);
+        }
+        if (record.replicas().stream().anyMatch(FaultRecord.Entry::isSkipped)) {
+            group.reach(Mark.LEADER_SKIPPED);
+        }
+        if (record.convictions().stream()
+                .anyMatch(conviction -> conviction.replacedBy().isPresent())) {
+            group.reach(Mark.STANDBY_TOOK_OVER);
+        }
+    }
+
+    @Override
+    public void summarised(long atMicros, int replicaId, long sequence, Digest state) {
+        checkpointAtMicros = atMicros;
+    }
+
+    @Override
+    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
+        if (!group.isByzantine(replicaId)) {
+            group.reach(Mark.STATE_TRANSFERRED);
+        }
+    }
+
+    @Override
+    public void reported(long atMicros, int replicaId, Evidence evidence) {
+        if (!group.isByzantine(replicaId)) {
+            group.reach(
+                    evidence instanceof Evidence.Equivocation
+                            ? Mark.EVIDENCE_OF_EQUIVOCATION
+                            : Mark.EVIDENCE_OF_FORGERY);
+        }
+    }
+
+    @Override
+    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+        if (group.replica(replicaId)
+                .order()
+                .filter(order -> order.logEnd() > order.stableSequence() + logLength)
+                .isPresent()) {
+            group.reach(Mark.CHECKPOINT_DEFERRED);
+        }
+        if (!group.replica(replicaId).hears()) {
+            stuck.add(replicaId);
+        } else if (stuck.remove(replicaId) && !group.isByzantine(replicaId)) {
+            group.reach(Mark.WENT_ON);
+        }
+    }
+
+    @Override
+    public void crashed(long atMicros, int replicaId) {
+        stuck.remove(replicaId);
+        if (atMicros - stoppedAtMicros < NEAR_MICROS) {
+            group.reach(Mark.CRASHED_IN_LEADER_CHANGE);
+        }
+        if (atMicros - checkpointAtMicros < NEAR_MICROS) {
+            group.reach(Mark.CRASHED_NEAR_CHECKPOINT);
+        }
+        for (int other = 0; other < group.replicaCount(); other++) {
+            if (!group.replica(other).isCrashed()) {
+                return;
+            }
+        }
+        group.reach(Mark.ALL_REPLICAS_CRASHED);
+    }
+
+    @Override
+    public void restarted(long atMicros, int replicaId, DiskOutcome found) {
+        if (!healed && !group.isByzantine(replicaId)) {
+            group.reach(found.forgetsVotes() ? Mark.RESTARTED_WITHOUT_DISK : Mark.RESTARTED_FROM_DISK);
+        }
+    }
+
+    /** What has crashed starts again then in every run. */
+    @Override
+    public void healed(long atMicros) {
+        healed = true;
+    }
+}

@@ -1,0 +1,90 @@
+package org.kingcobra.sim.internal.group;
+
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.sim.fault.Occasion;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+
+/** What a replica is doing, by what it sends; {@link Occasion#AT_ONCE} where that is nothing in particular. */
+final class Occasions implements Message.Visitor {
+    private Occasion last = Occasion.AT_ONCE;
+
+    Occasion of(SimMessage message) {
+        last = Occasion.AT_ONCE;
+        if (message instanceof SimMessage.Ordering ordering) {
+            ordering.message().visit(this);
+        } else if (message instanceof SimMessage.Transfer transfer) {
+            last = of(transfer.message());
+        }
+        return last;
+    }
+
+    private static Occasion of(TransferMessage message) {
+        boolean gives =
+                message instanceof TransferMessage.FoundManifest || message instanceof TransferMessage.FoundChunk;
+        return gives ? Occasion.GIVES_STATE : Occasion.ASKS_FOR_STATE;
+    }
+
+    @Override
+    public void propose(Message.Propose message) {
+        last = Occasion.PROPOSES;
+    }
+
+    @Override
+    public void proposeDigests(Message.ProposeDigests message) {
+        last = Occasion.PROPOSES;
+    }
+
+    @Override
+    public void vote(Message.VoteMessage message) {
+        last = message.vote().kind() == SignedKind.ACCEPT ? Occasion.ACCEPTS : Occasion.WRITES;
+    }
+
+    @Override
+    public void stop(Message.Stop message) {
+        last = Occasion.STOPS;
+    }
+
+    @Override
+    public void stopData(Message.StopData message) {
+        last = Occasion.REPORTS;
+    }
+
+    @Override
+    public void sync(Message.Sync message) {
+        last = Occasion.SYNCS;
+    }
+
+    @Override
+    public void checkpoint(Message.Checkpoint message) {
+        last = Occasion.SIGNS_CHECKPOINT;
+    }
+
+    @Override
+    public void stableCheckpoint(Message.StableCheckpoint message) {}
+
+    @Override
+    public void ping(Message.Ping message) {}
+
+    @Override
+    public void pong(Message.Pong message) {}
+
+    @Override
+    public void suspect(Message.Suspect message) {}
+
+    @Override
+    public void status(Message.Status message) {}
+
+    @Override
+    public void forward(Message.Forward message) {}
+
+    @Override
+    public void fetchBatch(Message.FetchBatch message) {}
+
+    @Override
+    public void foundBatch(Message.FoundBatch message) {}
+
+    @Override
+    public void decided(Message.Decided message) {}
+}

@@ -1,0 +1,201 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.internal.kernel.Keys;
+import org.kingcobra.sim.internal.kernel.Keys.RealKeys;
+import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Workload;
+
+/** Who is who in a simulated group, and by which rules: keys, the genesis that they make, and what is signed under which. */
+final class Parties {
+    /** Small, so that every state has several pages. */
+    private static final int PAGE_BYTES = 1024;
+
+    /** So few that a crowd finds out what happens when they are taken. */
+    private static final int SPARE_PLACES = 4;
+
+    private static final long REMEMBERED_BYTES_MAX = 256L << 20;
+
+    private final Keys keys;
+    private final List<Identity> replicas = new ArrayList<>();
+    private final List<Identity> clients = new ArrayList<>();
+    private final List<Identity> signers = new ArrayList<>();
+    private final Genesis genesis;
+    private final Optional<Identity> authority;
+    private final Set<ClientId> replicaKeys = new TreeSet<>();
+    private Membership membership;
+    private final CheckedEnvelopes envelopes;
+    private final ExecutionLimits rules;
+    private final Map<Long, List<Integer>> skipped = new TreeMap<>();
+    private final Map<ByteString, Digest> digests = new HashMap<>(); // never iterated
+
+    Parties(long seed, SimGroup.Shape shape) {
+        RandomStream random = RandomStream.named(seed, "keys");
+        keys = shape.deployment().signsForReal() ? new RealKeys(random) : new SimKeys(random);
+        for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
+            replicas.add(keys.identity("replica " + replicaId));
+        }
+        for (int number = 0; number < shape.workload().size().clients(); number++) {
+            String name = "client " + (shape.replicas() + number);
+            clients.add(shape.workload()
+                    .identity(number)
+                    .map(keys::known)
+                    .orElseGet(() -> client(name, shape.workload(), random)));
+        }
+        int spares = shape.deployment().spareReplicas();
+        int voters = replicas.size() - spares - shape.deployment().standbys();
+        List<ClientId> ids = replicas.stream().map(Identity::id).toList();
+        authority = !shape.deployment().reconfigures() && !shape.workload().isUpgraded()
+                ? Optional.empty()
+                : Optional.of(keys.identity("authority"));
+        replicas.forEach(replica -> replicaKeys.add(replica.id()));
+        genesis = new Genesis(
+                        Digest.hasher().add(seed).digest().bytes(), ids.subList(0, voters), authority.map(Identity::id))
+                .withStandbys(ids.subList(voters, ids.size() - spares));
+        membership = genesis.standbys().isEmpty()
+                ? new Membership(genesis.groupId(), 0, genesis.replicas(), keys)
+                : Membership.first(ConfigurationChain.of(genesis), keys);
+        envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), keys));
+        rules = new ExecutionLimits(
+                shape.settings().window(),
+                shape.settings().checkpointInterval(),
+                clients.size() * shape.pace().instances()
+                        + SPARE_PLACES
+                        + 2 * spares
+                        + shape.deployment().standbys(),
+                REMEMBERED_BYTES_MAX,
+                PAGE_BYTES);
+    }
+
+    private Identity client(String name, Workload workload, RandomStream random) {
+        if (!workload.signsDocuments()) {
+            return keys.identity(name);
+        }
+        Identity real = new RealKeys(random).identity(name);
+        signers.add(real);
+        return keys.known(real);
+    }
+
+    Keys keys() {
+        return keys;
+    }
+
+    Genesis genesis() {
+        return genesis;
+    }
+
+    Digest groupId() {
+        return membership.group();
+    }
+
+    Identity authority() {
+        return authority.orElseThrow();
+    }
+
+    Identity newReplicaKey() {
+        Identity identity = keys.identity("replica key " + replicaKeys.size());
+        replicaKeys.add(identity.id());
+        return identity;
+    }
+
+    /** The seat's machine uses this key from its next start. */
+    void install(int replicaId, Identity identity) {
+        replicas.set(replicaId, identity);
+    }
+
+    /** Verifies a replica's chain as a stranger would. Returns whether it is proven and agrees with all others. */
+    boolean learn(ConfigurationChain chain) {
+        ConfigurationChain known = membership.chain();
+        if (chain.newest().number() > known.newest().number()) {
+            membership = membership.knowing(
+                    known.extendedBy(chain.linksAfter(known.newest().number()), keys));
+        }
+        return chain.newest().number() == 0
+                || membership.chain().numbered(chain.newest().number()).equals(Optional.of(chain.newest()));
+    }
+
+    /** Notes which voters a membership skips as leaders. */
+    void learn(MembershipChange ordered) {
+        skipped.putIfAbsent(ordered.id(), ordered.skipped());
+    }
+
+    List<Integer> skipped(long membershipId) {
+        return skipped.getOrDefault(membershipId, List.of());
+    }
+
+    /** The first one, with all configurations that any replica has reached. */
+    Membership membership() {
+        return membership;
+    }
+
+    Identity replica(int replicaId) {
+        return replicas.get(replicaId);
+    }
+
+    Identity client(int number) {
+        return clients.get(number);
+    }
+
+    /** What a workload is told of the run. */
+    Setting setting(LongSupplier passedMicros, long clockMicros) {
+        List<ClientId> ids = clients.stream().map(Identity::id).toList();
+        return new Setting(genesis, ids, signers, keys, passedMicros, clockMicros);
+    }
+
+    /** What is an envelope; the answer is the same for all replicas, so it is worked out once. */
+    CheckedEnvelopes envelopes() {
+        return envelopes;
+    }
+
+    /** Of an envelope; invariants ask for it after every batch. */
+    Digest digest(ByteString envelope) {
+        return digests.computeIfAbsent(envelope, Digest::of);
+    }
+
+    ExecutionLimits rules() {
+        return rules;
+    }
+
+    boolean proves(Evidence evidence) {
+        return BatchValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys));
+    }
+
+    /** Whether the replica has signed the answer. */
+    boolean isSaidBy(int replica, SignedReply reply) {
+        return SignedReplies.verifyAnswer(reply, groupId(), membership.chain().newest(), keys)
+                .toOptional()
+                .filter(signed -> signed.replica() == replica)
+                .isPresent();
+    }
+
+    /** An envelope under the key of a replica: what correct ones ask for are commands of the host, and faulty replicas ask for anything. */
+    Optional<Envelope> signedByReplica(ByteString bytes) {
+        return envelopes.check(bytes).toOptional().filter(envelope -> replicaKeys.contains(envelope.client()));
+    }
+}

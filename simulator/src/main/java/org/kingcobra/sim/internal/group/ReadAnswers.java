@@ -1,0 +1,62 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
+
+/**
+ * I7 for one fast read: the answers that its client has received prove the result fresh (docs/PROTOCOL.md, section 9). A client
+ * that believes too early seldom gets a stale result, so the history alone would seldom show the fault.
+ */
+final class ReadAnswers {
+    private final TreeMap<Integer, ReadMark> first = new TreeMap<>();
+    private final TreeMap<Integer, ReadMark> latest = new TreeMap<>();
+    private long number;
+    private boolean spansMemberships;
+
+    /** The client has sent a read, or has repeated it. */
+    void asked(long readNumber) {
+        if (readNumber != number) {
+            forget();
+            number = readNumber;
+        }
+    }
+
+    void forget() {
+        first.clear();
+        latest.clear();
+        spansMemberships = false;
+    }
+
+    /** An answer whose bytes do not fit its digest does not count. */
+    void received(int replica, long readNumber, ReadResponse answer) {
+        if (readNumber == number && answer.result().map(Digest::of).stream().allMatch(answer.digest()::equals)) {
+            ReadMark mark = answer.mark();
+            spansMemberships |= latest.values().stream().anyMatch(other -> other.membership() != mark.membership());
+            first.putIfAbsent(replica, mark);
+            latest.put(replica, mark);
+        }
+    }
+
+    /** Why the client must not believe a result now. Answers from several memberships are not judged. */
+    Optional<String> objection(GroupSize size) {
+        List<Long> marks =
+                first.values().stream().map(ReadMark::accepted).sorted().toList();
+        if (spansMemberships) {
+            return Optional.empty();
+        } else if (marks.size() < size.quorum()) {
+            return Optional.of("only " + marks.size() + " replicas have reported a mark");
+        }
+        long needed = marks.get(size.quorum() - 1);
+        long fresh = latest.values().stream()
+                .filter(mark -> mark.executed() >= needed)
+                .count();
+        return fresh > size.f()
+                ? Optional.empty()
+                : Optional.of("the marks are " + marks + ", and only " + fresh + " replicas have executed " + needed);
+    }
+}

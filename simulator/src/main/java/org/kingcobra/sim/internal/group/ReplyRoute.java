@@ -1,0 +1,93 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.function.Supplier;
+import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.replica.ReplyRouter;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+
+/** Signs what a simulated replica answers, and sends it to each client that has asked or hears the events of a topic. */
+final class ReplyRoute implements ReplyRouter.Out {
+    private final SimGroup group;
+    private final int replicaId;
+    private final ClockTeller teller;
+    private ReplyRouter router;
+
+    /** @param teller hears of the work that there is */
+    ReplyRoute(SimGroup group, int replicaId, ClockTeller teller) {
+        this.group = group;
+        this.replicaId = replicaId;
+        this.teller = teller;
+        this.router = new ReplyRouter(replicaId, group.parties().replica(replicaId), this);
+    }
+
+    /** A new run of the replica remembers no request and no answer. */
+    void restart() {
+        router = new ReplyRouter(replicaId, group.parties().replica(replicaId), this);
+    }
+
+    ReplyRouter router() {
+        return router;
+    }
+
+    void answer(DecidedBatch batch, Execution execution) {
+        if (execution.leaves().stream().anyMatch(leaf -> !group.audience(leaf).isEmpty())) {
+            teller.work();
+        }
+        router.onExecuted(
+                batch, execution, SignedReplies.attestation(group.parties().genesis(), replicaId, execution));
+    }
+
+    @Override
+    public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
+        group.audience(answer).forEach(client -> group.reply(replicaId, client, reply.get()));
+    }
+
+    @Override
+    public void hint(ClientInstance client, LeaderHint hint) {
+        group.nodeOf(client.client()).ifPresent(node -> group.send(replicaId, node, new SimMessage.Hint(hint)));
+    }
+
+    /** What was answered before, to a client that asks again. */
+    void recall(int client, ByteString leaf) {
+        group.reply(
+                replicaId,
+                client,
+                SignedReplies.recalled(
+                        group.parties().genesis(), replicaId, group.parties().replica(replicaId), leaf));
+    }
+
+    /** Answers BUSY to a client whose envelope has found no room, or has lost it. */
+    void admitted(int from, SimMessage.Request request, Admission admission) {
+        if (admission.outcome() == Admission.Outcome.BUSY && !group.isReplica(from)) {
+            Notice.Busy.of(request.bytes(), admission.reason())
+                    .ifPresent(busy -> group.send(replicaId, from, new SimMessage.Refusal(busy)));
+        }
+        for (ByteString dropped : admission.displaced()) {
+            Notice.Busy.of(dropped, Admission.DISPLACED)
+                    .ifPresent(busy -> group.nodeOf(busy.client().client())
+                            .ifPresent(node -> group.send(replicaId, node, new SimMessage.Refusal(busy))));
+        }
+    }
+
+    /** A read whose answer goes back over the link that brought it. */
+    PendingReads.ReadRequest answerable(int from, SimMessage.Read read) {
+        ClientId link = new ClientId(Digest.hasher().add(from).digest().bytes());
+        return new PendingReads.ReadRequest(link, read.minimum(), read.operation(), answer -> {
+            if (!group.replica(replicaId).isCrashed()) {
+                group.replica(replicaId).answersRead(answer.mark());
+                group.send(replicaId, from, new SimMessage.ReadAnswer(read.number(), answer));
+            }
+        });
+    }
+}

@@ -1,0 +1,69 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.stream.IntStream;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.sim.random.RandomStream;
+
+/** What a shell reports to its replica besides messages: closed links and planned stops. */
+final class ShellHints {
+    /** How often a stopping shell looks whether its replica has handed over, in a leader timeout. */
+    private static final int LOOKS = 100;
+
+    private final SimGroup group;
+    private final RandomStream random;
+
+    ShellHints(SimGroup group) {
+        this.group = group;
+        this.random = group.random("shell hints");
+    }
+
+    /** A killed process closes its links. A host that loses power does not. */
+    void crashed(int replicaId) {
+        if (random.below(2) == 0) {
+            closeLinksOf(replicaId);
+        }
+    }
+
+    void closeLinksOf(int peer) {
+        IntStream.range(0, group.replicaCount()).forEach(replicaId -> close(replicaId, peer));
+        group.clients().forEach(client -> client.unlinked(peer));
+    }
+
+    /** The replica sees its link to the peer close. The peer may be running. */
+    void close(int replicaId, int peer) {
+        if (isWatched(replicaId, peer)) {
+            group.tell(watcher -> watcher.unlinked(replicaId, peer));
+            group.replica(replicaId).happen((node, now) -> node.unlinked(peer, now));
+        }
+    }
+
+    void open(int replicaId, int peer) {
+        if (isWatched(replicaId, peer)) {
+            group.replica(replicaId).happen((node, now) -> node.linked(peer, now));
+        }
+    }
+
+    private boolean isWatched(int replicaId, int peer) {
+        return replicaId != peer && group.isReplica(replicaId) && group.isReplica(peer);
+    }
+
+    /** Runs the stop once the replica has handed over, or after a leader timeout. */
+    void handOver(int replicaId, Runnable stop) {
+        group.replica(replicaId).happen(ReplicaNode::handOver);
+        awaitHandover(replicaId, stop, LOOKS);
+    }
+
+    private void awaitHandover(int replicaId, Runnable stop, int looks) {
+        if (looks == 0
+                || group.replica(replicaId)
+                        .order()
+                        .map(OrderingReplica::hasHandedOver)
+                        .orElse(true)) {
+            stop.run();
+        } else {
+            group.after(
+                    group.settings().leaderTimeoutMicros() / LOOKS, () -> awaitHandover(replicaId, stop, looks - 1));
+        }
+    }
+}

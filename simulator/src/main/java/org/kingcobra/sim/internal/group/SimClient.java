@@ -1,0 +1,508 @@
+package org.kingcobra.sim.internal.group;
+
+import static org.kingcobra.bft.model.Invariants.check;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.ClientCore;
+import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.check.Check.Answered;
+import org.kingcobra.sim.check.Check.Read;
+import org.kingcobra.sim.check.Check.Signed;
+import org.kingcobra.sim.check.Check.Told;
+import org.kingcobra.sim.check.Check.Unanswered;
+import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
+import org.kingcobra.sim.workload.Actor;
+
+/**
+ * A client in a simulation, in virtual time. It sends its actor's operations through one or more instances of the
+ * {@link ClientCore} that the library ships. The instances share the client's key and its node of the network.
+ */
+final class SimClient {
+
+    /**
+     * Who it is.
+     *
+     * @param node of the network
+     */
+    record Role(int node, Identity identity, Actor actor, RandomStream random) {
+        ClientId id() {
+            return identity.id();
+        }
+    }
+
+    /** Of what is kept of answered envelopes. */
+    private static final long PAST_BYTES_MAX = 1 << 20;
+
+    /** Where several instances run, one of them restarts before one question in this many. */
+    private static final int ONE_IN_RESTARTS = 3;
+
+    private static final int ENVELOPE_OPERATIONS_MAX = 1_024;
+    private static final int ENVELOPE_BYTES_MAX = 256 << 10;
+
+    /** So far away that a run is over: what is unanswered then is a violation. */
+    private static final long NEVER_MICROS = Long.MAX_VALUE / 4;
+
+    /** What the actor has asked for at one time, and what was answered so far. */
+    private static final class Question {
+        private final List<Optional<Reply>> replies;
+        /** Whether the actor hears of the answers: not of a read, or of what is asked once more. */
+        private final boolean isHeard;
+
+        Question(int operations, boolean isHeard) {
+            this.replies = new ArrayList<>(Collections.nCopies(operations, Optional.empty()));
+            this.isHeard = isHeard;
+        }
+
+        boolean isAnswered() {
+            return replies.stream().allMatch(Optional::isPresent);
+        }
+    }
+
+    private record Caller(Question question, int index) {}
+
+    private record OpenRead(RequestedOperation query, long sinceMicros) {}
+
+    private static final Caller READER = new Caller(new Question(0, false), 0);
+
+    private final GroupWorld world;
+    private final Role role;
+    private final ClientPace pace;
+    private final ByzantineClient mischief;
+
+    private final SimEvents events;
+    private final ReadAnswers readAnswers = new ReadAnswers();
+    /** In the order in which they were asked, which is that in which the actor hears the answers. */
+    private final ArrayDeque<Question> questions = new ArrayDeque<>();
+
+    private final List<ClientCore<Caller>> cores = new ArrayList<>();
+    /** Draws the ids of instances, their restarts, and which of them sends. */
+    private final RandomStream turns;
+
+    private final RandomStream audits;
+
+    /** The replicas whose links it has seen close. */
+    private final Set<Integer> unlinked = new TreeSet<>();
+
+    private List<RequestedOperation> latest = List.of();
+    private Optional<OpenRead> reading = Optional.empty();
+    private long wakeAtMicros = Long.MAX_VALUE;
+    private boolean thinking;
+    private boolean honest = true;
+    private boolean isDeaf;
+    private boolean isHeldBack;
+
+    SimClient(GroupWorld world, Role role, ClientPace pace) {
+        this.world = world;
+        this.role = role;
+        this.pace = pace;
+        this.mischief = new ByzantineClient(world, role);
+
+        this.events = new SimEvents(world);
+        this.turns = world.random("instances of " + role.node());
+        this.audits = world.random("audits of " + role.node());
+        for (int i = 0; i < pace.instances(); i++) {
+            cores.add(newCore());
+        }
+    }
+
+    private ClientCore<Caller> newCore() {
+        ClientCore.Settings settings = new ClientCore.Settings(
+                pace.envelopesInFlight(),
+                ENVELOPE_OPERATIONS_MAX,
+                ENVELOPE_BYTES_MAX,
+                pace.retryMicros(),
+                NEVER_MICROS,
+                pace.readMicros(),
+                /* routes= */ true,
+                /* verifiesAll= */ false);
+        return new ClientCore<>(new Outside(), settings, role.identity(), turns.nextLong(), 1);
+    }
+
+    /** What the core asks for. */
+    private final class Outside implements ClientCore.ClientIo<Caller> {
+        @Override
+        public Genesis genesis() {
+            return world.genesis();
+        }
+
+        @Override
+        public Configuration configuration() {
+            return world.configuration();
+        }
+
+        @Override
+        public long freshOperation() {
+            return world.freshOperation(role.id());
+        }
+
+        @Override
+        public Decoded<Verified> verify(SignedReply reply) {
+            return world.verify(reply);
+        }
+
+        @Override
+        public boolean isLinked(int replica) {
+            return !unlinked.contains(replica);
+        }
+
+        @Override
+        public int draw(int bound) {
+            return audits.below(bound);
+        }
+
+        @Override
+        public long pastBytesMax() {
+            return PAST_BYTES_MAX;
+        }
+
+        @Override
+        public Caller successor(Caller caller, boolean isOnItsWay) {
+            return caller;
+        }
+
+        @Override
+        public Caller accuser() {
+            return new Caller(new Question(1, false), 0);
+        }
+    }
+
+    Configuration configuration() {
+        return world.configuration();
+    }
+
+    int node() {
+        return role.node();
+    }
+
+    /** The process of a replica has ended, and has closed its links. */
+    void unlinked(int replica) {
+        unlinked.add(replica);
+        world.after(1, () -> {
+            cores.forEach(core -> core.unlinked(replica));
+            perform();
+        });
+    }
+
+    /** A replica has started. */
+    void linked(int replica) {
+        unlinked.remove(replica);
+    }
+
+    /** Whether it is to hear the events of a topic. */
+    boolean listensTo(String topic) {
+        return role.actor().listensTo(topic);
+    }
+
+    /** Whether nothing of it is to be waited for. */
+    boolean isDone() {
+        return !honest || (role.actor().isDone() && questions.isEmpty() && reading.isEmpty());
+    }
+
+    /** The first operation that it waits for, if it does. */
+    Optional<Unanswered> unanswered() {
+        if (isDone()) {
+            return Optional.empty();
+        }
+        return Optional.of(cores.stream()
+                .flatMap(core -> core.oldest().stream())
+                .findFirst()
+                .map(oldest -> new Unanswered(role.node(), oldest.operation(), oldest.sentMicros()))
+                .orElse(new Unanswered(role.node(), cores.get(0).nextNumber(), world.nowMicros())));
+    }
+
+    /** Begins, or goes on, to ask. One question may wait while as many envelopes as it may send are in flight. */
+    void start() {
+        if (!thinking && !isHeldBack && !role.actor().isDone() && questions.size() <= pace.envelopesInFlight()) {
+            thinking = true;
+            world.after(setsUp() ? 0 : role.random().exponential(pace.thinkMeanMicros()), this::ask);
+        }
+    }
+
+    boolean setsUp() {
+        return role.actor().setsUp();
+    }
+
+    /** A client that is held back does not start. */
+    void setHeldBack(boolean isSo) {
+        isHeldBack = isSo;
+    }
+
+    /** To be called before it starts: it will not always keep to the rules, so nothing of it is to be waited for. */
+    void turnDishonest() {
+        honest = false;
+        world.done(role.node());
+    }
+
+    /** Keeps to the rules no longer, or again. */
+    void misbehave(Optional<ClientFaultKind> how) {
+        check(!honest, "client %s is honest", role.node());
+        mischief.begin(how);
+        start();
+    }
+
+    /** Asks for what it has asked for last once more, as another operation, and waits for that. */
+    void askOnceMore() {
+        if (honest && !latest.isEmpty()) {
+            ask(role.actor().farewell(latest), false);
+        }
+    }
+
+    private void ask() {
+        thinking = false;
+        if (role.actor().restarts()) { // replicas may answer, and nobody listens
+            questions.clear();
+            reading = Optional.empty();
+            cores.replaceAll(ended -> newCore());
+        } else if (cores.size() > 1 && turns.below(ONE_IN_RESTARTS) == 0) {
+            restart(turns.below(cores.size()));
+        }
+        Optional<RequestedOperation> question = reading.isPresent() || mischief.hasVanished()
+                ? Optional.empty()
+                : role.actor().question();
+        if (question.isPresent()) {
+            reading = Optional.of(new OpenRead(question.get(), world.nowMicros()));
+            readAnswers.forget();
+            turns.pick(cores).read(question.get(), READER, world.nowMicros());
+            perform();
+            start();
+            return;
+        }
+        List<RequestedOperation> operations = role.actor().next();
+        if (operations.isEmpty()) {
+            endIfDone(); // a restart may have dropped its last operations
+            return; // an answer will tell it how to go on
+        }
+        latest = operations;
+        if (mischief.isOn()) { // nobody answers: it goes on by itself, and its actor hears no more
+            isDeaf = true;
+            ClientCore<Caller> core = turns.pick(cores);
+            mischief.instead(core.instance().id(), core.leaveOut(operations.size()), operations);
+            world.after(role.random().exponential(pace.thinkMeanMicros()), this::start);
+        } else {
+            ask(operations, true);
+            start();
+        }
+    }
+
+    /** Replaces one instance by a new one, unless the actor needs an answer that may be lost with it. */
+    private void restart(int index) {
+        boolean isBusy = cores.get(index).oldest().isPresent();
+        if (reading.isPresent() || (isBusy && role.actor().needsAnswers())) {
+            return;
+        }
+        cores.set(index, newCore()).takeCallers().forEach(caller -> questions.remove(caller.question()));
+        if (isBusy) {
+            world.reach(Mark.INSTANCE_KILLED);
+        }
+        tellActor();
+    }
+
+    private void ask(List<RequestedOperation> operations, boolean isHeard) {
+        ClientCore<Caller> core = turns.pick(cores);
+        Question question = new Question(operations.size(), isHeard);
+        questions.add(question);
+        for (int i = 0; i < operations.size(); i++) {
+            core.add(operations.get(i), new Caller(question, i));
+        }
+        core.flush(world.nowMicros());
+        if (cores.stream().filter(any -> any.oldest().isPresent()).count() > 1) {
+            world.reach(Mark.INSTANCES_OVERLAPPED);
+        }
+        perform();
+    }
+
+    private void perform() {
+        long soonest = Long.MAX_VALUE;
+        for (ClientCore<Caller> core : cores) {
+            core.takeEffects().forEach(effect -> perform(core.instance(), effect));
+            soonest = Math.min(soonest, core.nextWakeMicros());
+        }
+        long wanted = soonest;
+        if (wanted < wakeAtMicros) {
+            wakeAtMicros = wanted;
+            world.after(Math.max(1, wanted - world.nowMicros()), () -> wake(wanted));
+        }
+    }
+
+    private void wake(long wanted) {
+        if (wanted == wakeAtMicros) {
+            wakeAtMicros = Long.MAX_VALUE;
+            cores.forEach(core -> core.tick(world.nowMicros()));
+            perform();
+        }
+    }
+
+    private void perform(ClientInstance sender, ClientEffect<Caller> effect) {
+        if (effect instanceof ClientEffect.Send<Caller> send) {
+            ByteString bytes = send.envelope();
+            mischief.remember(bytes);
+            Envelope envelope = new Envelope(
+                    bytes, Digest.of(bytes), sender, send.firstOperation(), send.floor(), send.operations());
+            world.signed(new Signed(world.nowMicros(), role.node(), envelope, honest));
+            send.leader().ifPresentOrElse(leader -> send(leader, bytes), () -> send(bytes));
+        } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
+            world.retried();
+            send(repeat.envelope());
+        } else if (effect instanceof ClientEffect.Resend<Caller> resend) {
+            send(resend.replica(), resend.envelope());
+        } else if (effect instanceof ClientEffect.SendRead<Caller> read) {
+            readAnswers.asked(read.number());
+            world.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
+        } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
+            readAnswers.objection(configuration().size()).ifPresent(why -> world.believedTooEarly(node(), why));
+            endRead(read.reply());
+            start();
+            endIfDone();
+        } else if (effect instanceof ClientEffect.Answered<Caller> answered) {
+            believe(answered);
+        } else if (effect instanceof ClientEffect.Blame<Caller> blame && honest) {
+            world.blamed(role.node(), blame.fault());
+        } // nobody is to blame for what could be nonsense from a link, and what is undecided stays unanswered
+    }
+
+    private void endRead(Reply reply) {
+        reading.filter(read -> !reply.is(CoreStatus.RESULT_FORGOTTEN) && !reply.is(CoreStatus.CONFLICT))
+                .ifPresent(read ->
+                        world.read(new Read(node(), read.sinceMicros(), world.nowMicros(), read.query(), reply)));
+        reading = Optional.empty();
+    }
+
+    private void send(ByteString envelope) {
+        SimMessage request = new SimMessage.Request(envelope);
+        if (!mischief.hasVanished()) {
+            configuration().voters().forEach(replicaId -> world.send(role.node(), replicaId, request));
+        }
+    }
+
+    private void send(int replica, ByteString envelope) {
+        if (!mischief.hasVanished()) {
+            world.send(node(), replica, new SimMessage.Request(envelope));
+        }
+    }
+
+    void receive(int from, SimMessage message) {
+        boolean isReplica = configuration().votes(from);
+        if (message instanceof SimMessage.Transfer transfer
+                && transfer.message() instanceof TransferMessage.FoundLinks links) {
+            world.learn(node(), links.page());
+            cores.forEach(core -> core.flush(world.nowMicros()));
+            perform();
+        } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
+            readAnswers.received(from, answer.number(), answer.answer());
+            Notice notice = new Notice.ReadReply(answer.number(), answer.answer());
+            cores.forEach(core -> core.receive(from, notice, world.nowMicros()));
+            perform();
+        } else if (isReplica && message instanceof SimMessage.Refusal refusal) {
+            cores.forEach(core -> core.receive(from, refusal.busy(), world.nowMicros()));
+            perform();
+        } else if (isReplica && message instanceof SimMessage.Hint leader) {
+            cores.forEach(core -> core.receive(from, new Notice.Leader(leader.hint()), world.nowMicros()));
+            perform();
+        } else if (isReplica && message instanceof SimMessage.Answer answer) {
+            route(from, answer.reply());
+        }
+    }
+
+    /** A reply goes to the instance that it names, as on that instance's connection. One that has ended gets nothing. */
+    private void route(int from, SignedReply reply) {
+        for (ClientCore<Caller> core : cores) {
+            Optional<EnvelopeAnswer> told = core.parse(reply.getLeaf()).filter(any -> any.isTo(core.instance()));
+            if (told.isPresent()) {
+                receive(core, from, reply, told.get());
+                return;
+            }
+        }
+        hear(from, reply);
+    }
+
+    private void hear(int from, SignedReply reply) {
+        events.receive(from, reply).ifPresent(event -> {
+            role.actor().heard(event);
+            start();
+        });
+    }
+
+    private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer told) {
+        long first = told.firstOperation();
+        if (honest && !told.settlesNothing() && core.remembers(first)) {
+            world.told(new Told(world.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
+        }
+        core.receive(from, reply, world.nowMicros());
+        perform();
+    }
+
+    private void believe(ClientEffect.Answered<Caller> answered) {
+        if (answered.replies().stream().anyMatch(reply -> reply.is(CoreStatus.EXPIRED))) {
+            isDeaf = true; // a crowd took its place, and it will never know: the shipped client says so by an exception
+            turnDishonest();
+            return;
+        }
+        if (honest) {
+
+            world.answered(
+                    new Answered(world.nowMicros(), role.node(), answered.first(), answered.replies()),
+                    answered.leaf());
+        }
+        for (int i = 0; i < answered.callers().size(); i++) {
+            Caller caller = answered.callers().get(i);
+            Reply reply = answered.replies().get(i);
+            if (caller.equals(READER)) {
+                world.readFailed();
+                // A dishonest client may have signed another operation under this number, and get its reply.
+                reading = reading.filter(read -> honest);
+                endRead(reply);
+            } else {
+                caller.question().replies.set(caller.index(), Optional.of(reply));
+            }
+        }
+        tellActor();
+        start();
+        endIfDone();
+    }
+
+    private void endIfDone() {
+        if (isDone()) {
+            world.done(role.node());
+        }
+    }
+
+    private void tellActor() {
+        while (!questions.isEmpty() && questions.element().isAnswered()) {
+            Question answered = questions.remove();
+            if (answered.isHeard && !isDeaf) {
+                role.actor()
+                        .answered(answered.replies.stream()
+                                .flatMap(Optional::stream)
+                                .toList());
+            }
+        }
+    }
+}

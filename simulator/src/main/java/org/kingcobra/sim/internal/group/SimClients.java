@@ -1,0 +1,89 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.workload.Actor;
+
+/** The clients of a simulated group. Their nodes follow those of the replicas. */
+final class SimClients {
+    private static final long SET_UP_POLL_MICROS = 20_000;
+
+    private final List<SimClient> clients = new ArrayList<>();
+    private final HashMap<ClientId, Integer> nodes = new HashMap<>(); // never iterated
+    private final TreeSet<Integer> notDone = new TreeSet<>();
+
+    void add(SimGroup group, ClientLoad.ClientPace pace) {
+        int number = clients.size();
+        int node = group.replicaCount() + number;
+        Identity identity = group.parties().client(number);
+        RandomStream random = group.random("client " + node);
+        Actor actor = group.session().actor(number, random);
+        SimClient client = new SimClient(
+                new GroupWorld(group, group.log(), notDone), new SimClient.Role(node, identity, actor, random), pace);
+        nodes.put(identity.id(), node);
+        clients.add(client);
+        group.network().attach(client::receive);
+        if (!client.isDone()) {
+            notDone.add(node);
+        }
+    }
+
+    /** Starts the clients that set up, and the others when those are done. */
+    void start(SimGroup group) {
+        List<SimClient> first = clients.stream()
+                .filter(client -> client.setsUp() && !client.isDone())
+                .toList();
+        clients.forEach(client -> client.setHeldBack(!first.isEmpty() && !client.setsUp()));
+        clients.forEach(SimClient::start);
+        if (!first.isEmpty()) {
+            group.after(SET_UP_POLL_MICROS, () -> start(group));
+        }
+    }
+
+    List<SimClient> all() {
+        return clients;
+    }
+
+    Optional<Integer> nodeOf(ClientId client) {
+        return Optional.ofNullable(nodes.get(client));
+    }
+
+    boolean areDone() {
+        return notDone.isEmpty();
+    }
+
+    /** The first honest client asks once more. */
+    void wantMore() {
+        for (SimClient client : clients) {
+            client.askOnceMore();
+            if (!client.isDone()) {
+                notDone.add(client.node());
+                return;
+            }
+        }
+    }
+
+    /** The nodes that get a leaf: its client, or the subscribers of its topic. */
+    List<Integer> audience(Execution.Answer leaf) {
+        if (leaf.topic().isPresent()) {
+            return clients.stream()
+                    .filter(client -> client.listensTo(leaf.topic().get()))
+                    .map(SimClient::node)
+                    .toList();
+        }
+        return leaf.client()
+                .map(ClientInstance::client)
+                .map(nodes::get)
+                .map(List::of)
+                .orElse(List.of());
+    }
+}

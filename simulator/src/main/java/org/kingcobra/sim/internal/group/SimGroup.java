@@ -1,0 +1,442 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.common.base.Throwables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.log.FirstBoot;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.kernel.EventQueue;
+import org.kingcobra.sim.internal.kernel.SimClock;
+import org.kingcobra.sim.internal.kernel.SimDisk;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.kernel.SimNetwork;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.report.SimReport.Marks;
+import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Workload;
+
+/** A group of replicas and clients in virtual time; what happens is a function of the seed and of what is done to it. */
+final class SimGroup {
+    /** What is run. */
+    record Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings, Deployment deployment) {
+        Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings) {
+            this(replicas, workload, pace, settings, Deployment.PLAIN);
+        }
+    }
+
+    private final EventQueue queue = new EventQueue();
+    private final SimNetwork<SimMessage> network;
+    private final long seed;
+    private final Shape shape;
+    private final Session session;
+    private final Parties parties;
+    private final SimMachines machines;
+    private final Optional<SimBoots> boots;
+    private final List<SimReplica> replicas = new ArrayList<>();
+    private final List<SimClock> clocks = new ArrayList<>();
+    private final List<RandomStream> chances = new ArrayList<>();
+    private final List<SimDisk> disks = new ArrayList<>();
+    private final SimClients clients = new SimClients();
+    private final FaultBudget faulty =
+            new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
+    private BiConsumer<Integer, SimMessage> afterSending = (from, message) -> {};
+    private long highestExecuted;
+    private final Marks marks = new Marks();
+    private final RunLog log = new RunLog(queue::nowMicros);
+
+    SimGroup(long seed, Shape shape) {
+        this.seed = seed;
+        this.shape = shape;
+        parties = new Parties(seed, shape);
+        machines = new SimMachines(this);
+        network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
+        network.watch(log::passed);
+        network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
+        boots = shape.deployment().pollsBoots() ? Optional.of(new SimBoots(this)) : Optional.empty();
+        session = shape.workload()
+                .begin(parties.setting(queue::nowMicros, shape.deployment().clockMicros()));
+        for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
+            addReplica(replicaId);
+        }
+        for (int number = 0; number < shape.workload().size().clients(); number++) {
+            clients.add(this, shape.pace());
+        }
+    }
+
+    private void addReplica(int replicaId) {
+        clocks.add(new SimClock(queue));
+        disks.add(boots.isPresent() ? new SimDisk(queue, random("disk " + replicaId)) : newDisk("disk " + replicaId));
+        replicas.add(new SimReplica(this, replicaId, disks.get(replicaId)));
+        chances.add(RandomStream.named(seed, "replica " + replicaId));
+        network.attach((from, message) -> replicas.get(replicaId).offer(() -> receive(from, replicaId, message)));
+    }
+
+    /** A second replica for a seat, with the same key and a disk of its own. */
+    SimReplica twin(int replicaId) {
+        return new SimReplica(this, replicaId, newDisk("twin disk " + replicaId));
+    }
+
+    SimDisk newDisk(String name) {
+        SimDisk disk = new SimDisk(queue, RandomStream.named(seed, name));
+        FirstBoot.init(disk);
+        disk.settle();
+        return disk;
+    }
+
+    private void receive(int from, int replicaId, SimMessage message) {
+        if (!machines.admits(from, replicaId)) {
+            return;
+        }
+        if (isFaulty(from)) {
+            log.tell(observer -> observer.heardFromFaulty(nowMicros(), replicaId, from, message));
+        }
+        replicas.get(replicaId).receive(from, message);
+    }
+
+    /** Starts a seat's replica with its folder as it is, as soon as the machine does not stand still. */
+    void startReplica(int replicaId) {
+        clocks.get(replicaId).run(() -> guard(replicaId, replicas.get(replicaId), replicas.get(replicaId)::start));
+    }
+
+    /** Lets what sits in a seat do something; an own bug stops it, whatever the caller. */
+    @SuppressWarnings("IllegalCatch") // whatever a replica's code throws stops that replica, and is to be replayed
+    void guard(int replicaId, SimReplica replica, Runnable action) {
+        try {
+            action.run();
+        } catch (BrokenInvariantError bug) {
+            stop(replicaId, replica, String.valueOf(bug.getMessage()));
+        } catch (RuntimeException | AssertionError | StackOverflowError bug) {
+            if (Throwables.getRootCause(bug) instanceof UnfitServicesException unfit) {
+                stopUnfit(replicaId, replica, unfit);
+            } else {
+                stop(replicaId, replica, bug.toString());
+            }
+        }
+    }
+
+    /** An old release may lack a version. Any other misfit shows a change without a version, or services that are not deterministic. */
+    private void stopUnfit(int replicaId, SimReplica replica, UnfitServicesException unfit) {
+        if (isUpgraded() && unfit.lacksVersion() && !machines.isUpgraded(replicaId)) {
+            log.tell(observer -> observer.lackedVersion(nowMicros(), replicaId));
+        } else if (isUpgraded() && !isByzantine(replicaId)) {
+            violate(Violation.ofUnfitRelease(nowMicros(), replicaId, replica.executed(), unfit.getMessage()));
+        } else if (!isByzantine(replicaId)) {
+            violate(new Violation("I1", nowMicros(), replicaId, replica.executed(), "it stops: " + unfit.getMessage()));
+        }
+        if (replica == replicas.get(replicaId)) {
+            crash(replicaId);
+        }
+        replica.crash();
+    }
+
+    private void stop(int replicaId, SimReplica replica, String bug) {
+        replica.crash();
+        log.tell(observer -> observer.broken(nowMicros(), replicaId, bug));
+    }
+
+    void observe(Observer observer) {
+        log.observe(observer);
+    }
+
+    /** What is done as soon as somebody has said something, while it is on its way. */
+    void afterSending(BiConsumer<Integer, SimMessage> listener) {
+        afterSending = listener;
+    }
+
+    void start() {
+        for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
+            if (boots.isPresent()) {
+                boots.get().switchOn(replicaId);
+            } else {
+                startReplica(replicaId);
+            }
+        }
+        clients.start(this);
+    }
+
+    /** Starts everything and runs until all clients are done, or virtual time is over; whether they are. */
+    boolean run(long untilMicros) {
+        start();
+        return runOn(untilMicros);
+    }
+
+    /** Goes on. */
+    boolean runOn(long untilMicros) {
+        boolean more = true;
+        while (more && !isDone()) {
+            more = queue.runNext(untilMicros);
+        }
+        return isDone();
+    }
+
+    /** Whether every client whose operations must end has got all answers. */
+    boolean isDone() {
+        return clients.areDone();
+    }
+
+    /** Somebody wants something, however much was done before: the first client that is honest. */
+    void wantMore() {
+        clients.wantMore();
+    }
+
+    /** Lets virtual time pass, whatever clients do. */
+    void settle(long untilMicros) {
+        boolean more = true;
+        while (more) {
+            more = queue.runNext(untilMicros);
+        }
+    }
+
+    /** The last sequence that any correct replica has ever executed. */
+    long highestExecuted() {
+        return highestExecuted;
+    }
+
+    @Override
+    public String toString() {
+        return replicas + " at " + nowMicros() + " us after " + events() + " events";
+    }
+
+    SimNetwork<SimMessage> network() {
+        return network;
+    }
+
+    SimReplica replica(int replicaId) {
+        return replicas.get(replicaId);
+    }
+
+    SimClock clock(int replicaId) {
+        return clocks.get(replicaId);
+    }
+
+    /** A number that nobody else knows, for a replica that starts. */
+    long chance(int replicaId) {
+        return chances.get(replicaId).nextLong();
+    }
+
+    Deployment deployment() {
+        return shape.deployment();
+    }
+
+    SimDisk disk(int replicaId) {
+        return disks.get(replicaId);
+    }
+
+    RandomStream random(String name) {
+        return RandomStream.named(seed, name);
+    }
+
+    /** From now on the seat counts against f: nothing is asked of it any more. */
+    void setFaulty(int replicaId) {
+        faulty.setByzantine(replicaId);
+    }
+
+    /** The seat counts against f until another incarnation has it for good. */
+    void setAmnesiac(int replicaId) {
+        faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
+    }
+
+    void setReplacing(int replicaId, boolean isSo) {
+        faulty.setReplacing(replicaId, isSo);
+    }
+
+    SimMachines machines() {
+        return machines;
+    }
+
+    boolean isFaulty(int replicaId) {
+        return faulty.contains(replicaId);
+    }
+
+    int faultySeats() {
+        return faulty.count(shape.replicas());
+    }
+
+    void crash(int replicaId) {
+        if (!replicas.get(replicaId).isCrashed()) {
+            replicas.get(replicaId).crash();
+            disks.get(replicaId).halt();
+            clocks.get(replicaId).forget();
+            if (shape.deployment().forgets() && machines.isOn(replicaId)) {
+                faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
+            }
+            log.crashed(replicaId);
+        }
+    }
+
+    /**
+     * Starts a crashed seat with what is on its disk. One that may have forgotten votes counts against f until it is seated anew for
+     * good; where the deployment forgets them it does so from its crash on.
+     */
+    void restart(int replicaId, DiskOutcome found) {
+        if (!replicas.get(replicaId).isCrashed() || !machines.isOn(replicaId)) {
+            return;
+        }
+        log.restarts(replicaId, found);
+        found.applyTo(disks.get(replicaId));
+        if (found.forgetsVotes()) {
+            setAmnesiac(replicaId);
+        }
+        if (found.deceives()) {
+            faulty.isDeceived(replicaId);
+        }
+        if (found == DiskOutcome.LOST_DIRECTORY) {
+            boots.ifPresent(polled -> polled.loseFolder(replicaId));
+        }
+        boots.ifPresentOrElse(polled -> polled.start(replicaId), () -> startReplica(replicaId));
+        log.tell(observer -> observer.restarted(nowMicros(), replicaId, found));
+    }
+
+    /** Whether the seat will never be judged, whatever happens. */
+    boolean isByzantine(int replicaId) {
+        return faulty.isByzantine(replicaId);
+    }
+
+    boolean isAccountable(int replicaId) {
+        return faulty.isAccountable(replicaId);
+    }
+
+    List<Violation> violations() {
+        return log.violations();
+    }
+
+    void violate(Violation violation) {
+        log.violate(violation);
+    }
+
+    Marks marks() {
+        return marks;
+    }
+
+    void reach(Mark mark) {
+        marks.reach(mark);
+    }
+
+    Digest traceHash() {
+        return log.traceHash();
+    }
+
+    long events() {
+        return queue.ran();
+    }
+
+    long nowMicros() {
+        return queue.nowMicros();
+    }
+
+    void after(long delayMicros, Runnable action) {
+        queue.after(delayMicros, action);
+    }
+
+    OrderSettings settings() {
+        return shape.settings();
+    }
+
+    Workload workload() {
+        return shape.workload();
+    }
+
+    Session session() {
+        return session;
+    }
+
+    Parties parties() {
+        return parties;
+    }
+
+    List<SimClient> clients() {
+        return clients.all();
+    }
+
+    List<Integer> audience(Execution.Answer leaf) {
+        return clients.audience(leaf);
+    }
+
+    Optional<Integer> nodeOf(ClientId client) {
+        return clients.nodeOf(client);
+    }
+
+    int replicaCount() {
+        return shape.replicas();
+    }
+
+    /** The release that is installed at a seat. */
+    List<Mount> mounts(int replicaId) {
+        return isUpgraded() && !machines.isUpgraded(replicaId) ? session.earlierMounts() : session.mounts();
+    }
+
+    boolean isUpgraded() {
+        return shape.workload().isUpgraded();
+    }
+
+    BatchExecutor newHost(List<Mount> mounts) {
+        return isUpgraded()
+                ? BatchExecutor.upgradable(
+                        parties.genesis(), parties.envelopes().decided(), mounts, parties.rules(), parties.keys())
+                : new BatchExecutor(
+                        parties.genesis(), parties.envelopes().decided(), mounts, parties.rules(), parties.keys());
+    }
+
+    boolean isReplica(int node) {
+        return node < shape.replicas();
+    }
+
+    void send(int from, int to, SimMessage message) {
+        if (isReplica(from) && replicas.get(from).isCrashed()) {
+            return; // in the middle of what it said
+        }
+        if (isReplica(from)) {
+            replicas.get(from).costs().sent(message);
+        }
+        log.sent(from, to, message);
+        afterSending.accept(from, message);
+        network.send(from, to, message);
+    }
+
+    /** To all other replicas. */
+    void broadcast(int from, SimMessage message) {
+        for (int to = 0; to < shape.replicas(); to++) {
+            if (to != from) {
+                send(from, to, message);
+            }
+        }
+    }
+
+    void reply(int from, int client, SignedReply reply) {
+        send(from, client, new SimMessage.Answer(reply));
+    }
+
+    void executed(int replicaId, DecidedBatch batch, Execution execution) {
+        if (!faulty.isByzantine(replicaId)) {
+            highestExecuted = Math.max(highestExecuted, batch.sequence());
+        }
+        log.executed(replicaId, batch, execution);
+    }
+
+    RunLog log() {
+        return log;
+    }
+
+    /** Something that those who watch are to know, and that changes nothing. */
+    void tell(Consumer<Observer> event) {
+        log.tell(event);
+    }
+}

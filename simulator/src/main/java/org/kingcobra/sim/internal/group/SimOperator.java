@@ -1,0 +1,265 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.Mark;
+
+/**
+ * The authority of a simulated group. It adds all spare seats, then removes as many drawn ones. In between it moves
+ * and replaces replicas. It also replaces a replica that evidence convicts.
+ */
+final class SimOperator implements Observer, OperatorScript {
+    private static final int LOOKS_PER_TIMEOUT = 20;
+    private static final int LOOKS_PER_REPEAT = 5;
+
+    /** One step of the script. It is tried until it returns true. */
+    private record Step(String what, Predicate<BatchExecutor> attempt) {}
+
+    private final SimGroup group;
+    private final RandomStream random;
+    private final GroupSize first;
+    private final ArrayDeque<Step> steps = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
+    private final Set<Integer> convicted = new TreeSet<>();
+    private Optional<Envelope> sent = Optional.empty();
+    private long operation;
+    private long looks;
+    private long progressMicros;
+    private boolean isLooking;
+
+    SimOperator(SimGroup group) {
+        this.group = group;
+        this.random = group.random("operator");
+        this.first = group.parties().genesis().size();
+    }
+
+    /** Draws the script, which begins while there are faults. */
+    void start(long healAtMicros) {
+        List<Runnable> script = new ArrayList<>();
+        IntStream.range(first.n(), group.replicaCount()).forEach(replicaId -> script.add(() -> add(replicaId)));
+        IntStream.range(first.n(), group.replicaCount()).forEach(unused -> script.add(this::remove));
+        script.add(random.below(script.size() + 1), () -> move(random.pick(newest().voters())));
+        for (int i = random.below(3); i > 0; i--) {
+            script.add(random.below(script.size() + 1), () -> replace(random.pick(newest().voters())));
+        }
+        changes.addAll(script);
+        isLooking = true;
+        group.after(random.exponential(1 + healAtMicros / 8), this::look);
+    }
+
+    @Override
+    public Optional<String> awaited() {
+        return isLooking
+                ? Optional.of(
+                        steps.isEmpty() ? "its next change" : steps.element().what())
+                : Optional.empty();
+    }
+
+    @Override
+    public long progressMicros() {
+        return progressMicros;
+    }
+
+    @Override
+    public void reported(long atMicros, int replicaId, Evidence evidence) {
+        int accused = evidence.accused();
+        if (isLooking && group.parties().proves(evidence) && convicted.add(accused)) {
+            changes.addFirst(() -> {
+                if (newest().votes(accused) && replace(accused)) {
+                    then(() -> group.reach(Mark.CONVICTED_REPLICA_REPLACED));
+                }
+            });
+        }
+    }
+
+    private Configuration newest() {
+        return group.parties().membership().chain().newest();
+    }
+
+    private void look() {
+        looks++;
+        IntStream.range(0, group.replicaCount())
+                .filter(replicaId -> !group.isByzantine(replicaId))
+                .mapToObj(replicaId -> group.replica(replicaId).host())
+                .flatMap(Optional::stream)
+                .max(Comparator.comparingLong(BatchExecutor::sequence))
+                .filter(host -> host.sequence() >= group.highestExecuted())
+                .ifPresent(this::proceed);
+        isLooking = !steps.isEmpty() || !changes.isEmpty();
+        if (isLooking) {
+            group.after(group.settings().leaderTimeoutMicros() / LOOKS_PER_TIMEOUT, this::look);
+        } else {
+            group.reach(Mark.GREW_AND_SHRANK);
+        }
+    }
+
+    private void proceed(BatchExecutor host) {
+        while (steps.isEmpty() ? !changes.isEmpty() : steps.element().attempt().test(host)) {
+            if (steps.poll() == null) {
+                changes.remove().run();
+            }
+            sent = Optional.empty();
+            progressMicros = group.nowMicros();
+        }
+    }
+
+    private void then(Runnable action) {
+        steps.add(new Step("nothing", host -> {
+            action.run();
+            return true;
+        }));
+    }
+
+    private void command(String what, AuthorityCommands.Command payload, Predicate<Configuration> isDone) {
+        steps.add(new Step(what, host -> {
+            boolean hasEnded = isDone.test(host.configurations().newest());
+            if (!hasEnded && !isProposed(host) && (sent.isEmpty() || looks % LOOKS_PER_REPEAT == 0)) {
+                submit(payload, host);
+            }
+            return hasEnded;
+        }));
+    }
+
+    private static boolean isProposed(BatchExecutor host) {
+        return host.configurations().newest().members().values().stream()
+                .anyMatch(holder -> host.toEndorse(holder.key()).isPresent());
+    }
+
+    /** The withdrawal races the consents. If it wins, another change takes the number of the replacement. */
+    private void proposeAndWithdraw(int replicaId, ClientId key) {
+        Predicate<BatchExecutor> isReplaced =
+                host -> host.configurations().newest().replicaIdOf(key) == replicaId;
+        steps.add(new Step("the earlier change to end", host -> !isProposed(host)));
+        steps.add(new Step("a replacement to be proposed", host -> {
+            boolean hasEnded = isProposed(host) || isReplaced.test(host);
+            if (!hasEnded) {
+                submit(AuthorityCommands.replace(replicaId, key, ""), host);
+            }
+            return hasEnded;
+        }));
+        steps.add(new Step("a withdrawal", host -> {
+            if (host.proposalLacksConsent()) {
+                submit(AuthorityCommands.withdraw(), host);
+            } else if (sent.isPresent() && !isProposed(host) && !isReplaced.test(host)) {
+                group.reach(Mark.REPLACEMENT_WITHDRAWN);
+            }
+            return !host.proposalLacksConsent();
+        }));
+        command(
+                "seat " + replicaId + " to move instead",
+                AuthorityCommands.move(replicaId, "instead:1"),
+                now -> now.replicaIdOf(key) == replicaId
+                        || now.holder(replicaId).orElseThrow().address().equals("instead:1"));
+    }
+
+    /** It shares the first client's machine. A spent command may have been refused, so it is signed anew. */
+    private void submit(AuthorityCommands.Command command, BatchExecutor host) {
+        int node = group.replicaCount();
+        if (sent.isEmpty() || host.isSpent(sent.get())) {
+            Identity authority = group.parties().authority();
+            ByteString payload = command.in(host.configurations().newest().number());
+            operation = Math.max(operation + 1, host.firstFreeOperation(authority.id()));
+            ByteString bytes = new EnvelopeSigner(group.parties().groupId(), authority)
+                    .sign(operation, operation, List.of(new RequestedOperation(AuthorityCommands.TAG, payload)));
+            sent = group.parties().envelopes().check(bytes).toOptional();
+            group.tell(watcher -> watcher.asked(new Check.Signed(group.nowMicros(), node, sent.orElseThrow(), false)));
+        }
+        group.broadcast(node, new SimMessage.Request(sent.orElseThrow().bytes()));
+    }
+
+    /** The machine starts before or after the command. Sometimes the next change does not wait for its promotion. */
+    private void add(int replicaId) {
+        Runnable start = () -> group.machines().switchOn(replicaId, DiskOutcome.SYNCED_PREFIX);
+        boolean isEarly = random.below(2) == 0;
+        if (isEarly) {
+            start.run();
+        }
+        command(
+                "seat " + replicaId + " to be added",
+                AuthorityCommands.add(
+                        replicaId, group.parties().replica(replicaId).id(), "host:" + replicaId),
+                now -> now.holder(replicaId).isPresent());
+        if (!isEarly) {
+            then(start);
+        }
+        if (random.below(2) == 0 || replicaId == group.replicaCount() - 1) {
+            steps.add(new Step(
+                    "learners to vote",
+                    host -> newest().members().keySet().stream()
+                            .allMatch(each -> group.isByzantine(each) || newest().votes(each))));
+        }
+    }
+
+    /** A faulty learner goes first. f+1 seats of the genesis stay, so that a client with the genesis finds the group. */
+    private void remove() {
+        Configuration now = newest();
+        boolean keepsFirst = now.members().headMap(first.n()).size() <= first.oneCorrect();
+        int replicaId = now.members().keySet().stream()
+                .filter(each -> !now.votes(each))
+                .findFirst()
+                .orElseGet(() -> random.pick(List.copyOf(
+                        now.members().tailMap(keepsFirst ? first.n() : 0).keySet())));
+        command(
+                "seat " + replicaId + " to be removed",
+                AuthorityCommands.remove(replicaId, true),
+                next -> next.holder(replicaId).isEmpty());
+    }
+
+    private void move(int replicaId) {
+        command(
+                "seat " + replicaId + " to move",
+                AuthorityCommands.move(replicaId, "moved:1"),
+                now -> now.holder(replicaId).orElseThrow().address().equals("moved:1"));
+    }
+
+    /** A seat that is being replaced counts against f. Returns whether the budget allows that. */
+    private boolean replace(int replicaId) {
+        if (!group.isFaulty(replicaId) && group.faultySeats() >= first.f()) {
+            return false;
+        }
+        Identity next = group.parties().newReplicaKey();
+        group.setReplacing(replicaId, true);
+        if (random.below(2) == 0) {
+            proposeAndWithdraw(replicaId, next.id());
+        }
+        command(
+                "seat " + replicaId + " to get a new key",
+                AuthorityCommands.replace(replicaId, next.id(), ""),
+                now -> now.replicaIdOf(next.id()) == replicaId);
+        steps.add(new Step("a new machine", host -> random.below(4) == 0));
+        then(() -> {
+            group.machines().switchOff(replicaId);
+            group.parties().install(replicaId, next);
+            group.machines()
+                    .switchOn(replicaId, random.pick(List.of(DiskOutcome.LOST_DIRECTORY, DiskOutcome.SYNCED_PREFIX)));
+        });
+        steps.add(new Step(
+                "the new key of seat " + replicaId + " to vote",
+                host -> group.isByzantine(replicaId) || group.replica(replicaId).takesPart()));
+        then(() -> group.setReplacing(replicaId, false));
+        return true;
+    }
+}

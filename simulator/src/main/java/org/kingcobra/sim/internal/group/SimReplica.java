@@ -1,0 +1,412 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.backup.LogOwner;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.replica.Boot;
+import org.kingcobra.bft.internal.replica.ReplicaConfig;
+import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Check.Judged;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.Facts;
+import org.kingcobra.sim.internal.kernel.SimClock;
+import org.kingcobra.sim.internal.kernel.SimDisk;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+
+/** One replica in a simulation: the one that production runs, on simulated links and time. */
+final class SimReplica {
+    /** Small, so that every state has several chunks. */
+    private static final TransferSettings TRANSFER = new TransferSettings(256, 100_000, 4);
+
+    /** Where its messages to replicas go: to the network, or to a twin that speaks in its place. */
+    @FunctionalInterface
+    interface Outbox {
+        void send(int to, SimMessage message);
+    }
+
+    private final SimGroup group;
+    private final int replicaId;
+    private final SimClock clock;
+    private final BatchValidation validation;
+
+    private final SimDisk disk;
+    private final ReplicaFormat format;
+    private Outbox outbox;
+    private Optional<ReplicaNode> node = Optional.empty();
+
+    private final ClockTeller teller;
+    private final ReplyRoute replies;
+    private Digest latestIncarnation = Digest.ZERO;
+    private long runs;
+    private final SimLoop loop;
+    private CostModel costs;
+    private boolean isTickDue;
+    private boolean isUsageDue;
+    private int syncsInInbox;
+
+    /** The highest sequence for which this run has sent an ACCEPT. */
+    private long highestAccepted;
+
+    private long wakeAtMicros = Long.MAX_VALUE;
+
+    /** @param disk where its log is */
+    SimReplica(SimGroup group, int replicaId, SimDisk disk) {
+        this.disk = disk;
+        this.format = new ReplicaFormat(group, replicaId);
+        this.outbox = format::send;
+        this.group = group;
+        this.replicaId = replicaId;
+        this.clock = group.clock(replicaId);
+        this.loop = new SimLoop(clock, group.random("inbox " + replicaId), new Turns());
+        this.costs = new CostModel(loop::charge);
+        this.teller = new ClockTeller(group, replicaId);
+        this.replies = new ReplyRoute(group, replicaId, teller);
+        this.validation = new BatchValidation(group.parties().envelopes(), () -> node().host());
+    }
+
+    /** Each start knows the genesis alone. */
+    private ReplicaConfig parts() {
+        Replica replica = new Replica(
+                Membership.first(
+                        ConfigurationChain.of(group.parties().genesis()),
+                        costs.metered(group.parties().keys())),
+                replicaId,
+                costs.metered(group.parties().replica(replicaId)));
+        List<Mount> mounts = group.mounts(replicaId);
+        return new ReplicaConfig(
+                replica,
+                group.settings(),
+                TRANSFER,
+                () -> group.newHost(mounts),
+                host -> new ToldVerdicts(new BatchValidation(group.parties().envelopes(), host), this::judged));
+    }
+
+    private void judged(Batch batch, long sequence, Verdict verdict) {
+        group.tell(
+                watcher -> watcher.judged(new Judged(group.nowMicros(), replicaId, sequence, batch.digest(), verdict)));
+    }
+
+    private ReplicaNode node() {
+        return node.orElseThrow();
+    }
+
+    ReplicaFormat format() {
+        return format;
+    }
+
+    void speakThrough(Outbox other) {
+        outbox = other;
+    }
+
+    boolean isCrashed() {
+        return node.isEmpty();
+    }
+
+    /** Nothing reaches it and nothing leaves it any more. */
+    void crash() {
+        node = Optional.empty();
+        runs++;
+        syncsInInbox = 0;
+        loop.reset();
+    }
+
+    /** Starts with what its disk holds; not at all where that has no room for the first record. */
+    void start() {
+        if (!group.machines().isOn(replicaId)) {
+            return;
+        }
+        costs = new CostModel(loop::charge);
+        ReplicaConfig parts = parts();
+        LogSettings log =
+                new LogSettings(logOwner(), group.chance(replicaId), Facts.SEGMENT_BYTES, format.start(), Facts.RING);
+        Digest nonce =
+                Digest.hasher().add(replicaId).add(group.chance(replicaId)).digest();
+        Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
+        if (start.isPresent()) {
+            runs++;
+            latestIncarnation = start.get().incarnation().nonce();
+            wakeAtMicros = Long.MAX_VALUE;
+            group.tell(watcher ->
+                    watcher.began(group.nowMicros(), replicaId, start.get().incarnation()));
+            node = Optional.of(new ReplicaNode(parts, new SimReplicaIo(group, this, replicaId, runs), start.get()));
+            isTickDue = false;
+            highestAccepted = 0;
+            replies.restart();
+            happen(ReplicaNode::start);
+            tellClockLater(runs);
+            IntStream.range(0, group.replicaCount())
+                    .filter(other -> other != replicaId) // A new process has new links.
+                    .forEach(other -> group.replica(other).happen((peer, now) -> peer.linked(replicaId, now)));
+            group.clients().forEach(client -> client.linked(replicaId));
+        }
+    }
+
+    ByteString logOwner() {
+        return new LogOwner(
+                        group.parties().groupId(), replicaId, group.parties().groupId())
+                .encode();
+    }
+
+    /** An input from the shell, with the time of the replica's clock. */
+    void happen(ObjLongConsumer<ReplicaNode> input) {
+        offer(() -> input.accept(node(), clock.nowMicros()));
+    }
+
+    /** Queues an input for the replica's thread. It is lost if the replica is down, or crashes first. */
+    void offer(Runnable input) {
+        if (node.isPresent()) {
+            loop.offer(input);
+        }
+    }
+
+    CostModel costs() {
+        return costs;
+    }
+
+    /** The cost so far of the step that it is taking; 0 between steps. */
+    long spentMicros() {
+        return loop.spentMicros();
+    }
+
+    /** Whether it runs and votes count. */
+    boolean takesPart() {
+        return node.filter(ReplicaNode::takesPart).isPresent();
+    }
+
+    boolean isStandingBy() {
+        return node.filter(ReplicaNode::isStandingBy).isPresent();
+    }
+
+    /** Whether it has noticed that it forgot its votes, and was given a seat since. */
+    boolean hasRejoined() {
+        return node.filter(running -> running.isLaterIncarnation() && running.takesPart())
+                .isPresent();
+    }
+
+    /** The incarnation that has a seat and is certain to find that on its disk: a seat that a crash takes back is none yet. */
+    Optional<Digest> durableMember() {
+        return node.filter(ReplicaNode::isDurableMember)
+                .filter(ReplicaNode::isAtRest)
+                .map(running -> latestIncarnation);
+    }
+
+    /** The incarnation that it began last, whether or not it has crashed since. */
+    Digest latestIncarnation() {
+        return latestIncarnation;
+    }
+
+    /** Its state, unless it has crashed. */
+    Optional<BatchExecutor> host() {
+        return node.map(ReplicaNode::host);
+    }
+
+    boolean hasArchive() {
+        return node.filter(ReplicaNode::hasArchive).isPresent();
+    }
+
+    long executed() {
+        return node.map(running -> running.host().sequence()).orElse(0L);
+    }
+
+    Digest chainHead() {
+        return node.map(running -> running.host().chainHead()).orElse(Digest.ZERO);
+    }
+
+    /** What it keeps, while it runs. */
+    Optional<ResourceUsage> holdings() {
+        return node.map(ReplicaNode::holdings);
+    }
+
+    /** Whether what comes to it is looked at: not while its disk is full. */
+    boolean hears() {
+        return order().isPresent();
+    }
+
+    /** The regency that it is in, as slot 0 of it; none while it is down. */
+    Optional<Slot> regency() {
+        return node.map(ReplicaNode::regency);
+    }
+
+    /** Its protocol, to look at; none while it is down, or its disk is full. */
+    Optional<OrderingReplica> order() {
+        return node.flatMap(ReplicaNode::order);
+    }
+
+    /** Whether nothing of an envelope is left to be executed; also while it is down. */
+    boolean isSpent(ByteString envelope) {
+        return node.isEmpty() || validation.isSpent(envelope, group.parties().digest(envelope));
+    }
+
+    @Override
+    public String toString() {
+        return node.map(ReplicaNode::toString).orElse("replica " + replicaId + ", crashed");
+    }
+
+    /** To be called in an {@linkplain #offer input}. */
+    void receive(int from, SimMessage message) {
+        costs.received(message);
+        if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
+            node().receive(from, ordering.message(), clock.nowMicros());
+        } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
+            node().receive(from, transfer.message(), clock.nowMicros());
+        } else if (message instanceof SimMessage.Request request
+                && !replies.router().onRequest(request.bytes())) {
+
+            group.tell(watcher -> watcher.arrived(replicaId, request.bytes()));
+            Admission admission = node().submit(request.bytes(), clock.nowMicros());
+            validation
+                    .answerToSpent(request.bytes(), admission)
+                    .ifPresentOrElse(
+                            leaf -> replies.recall(from, leaf), () -> replies.admitted(from, request, admission));
+        } else if (message instanceof SimMessage.Read read && !group.isReplica(from)) {
+            node().read(replies.answerable(from, read), clock.nowMicros());
+        }
+    }
+
+    /** The replica's work in a turn of its thread, beside its inputs. */
+    private final class Turns implements SimLoop.Turn {
+        @Override
+        public void tick() {
+            if (isTickDue) {
+                isTickDue = false;
+                node().tick(clock.nowMicros());
+                isUsageDue = true;
+                reportUsage();
+            }
+        }
+
+        @Override
+        public void settle() {
+            node().settle(clock.nowMicros());
+            node.ifPresent(running -> replies.router().follow(running.leaderHint()));
+            wakeLater();
+        }
+
+        @Override
+        public void guard(Runnable step) {
+            group.guard(replicaId, SimReplica.this, step);
+        }
+    }
+
+    private void wakeLater() {
+        if (node.isEmpty()) {
+            return; // it has crashed in the middle of what it did
+        }
+
+        long wanted = Math.max(node().nextWakeMicros(), clock.nowMicros() + 1);
+        if (wanted < wakeAtMicros || wakeAtMicros <= clock.nowMicros()) {
+            wakeAtMicros = wanted;
+            long run = runs;
+            clock.after(wanted - clock.nowMicros(), () -> wake(wanted, run));
+        }
+    }
+
+    private void wake(long wanted, long run) {
+        if (wanted == wakeAtMicros && run == runs) {
+            wakeAtMicros = Long.MAX_VALUE;
+            isTickDue = true;
+            loop.wake();
+        }
+    }
+
+    private void tellClockLater(long run) {
+        if (teller.isOn()) {
+            clock.after(teller.periodMicros(), () -> {
+                if (run == runs) {
+                    offer(() -> teller.tick(node()));
+                    tellClockLater(run);
+                }
+            });
+        }
+    }
+
+    Optional<ConfigurationChain> configurations() {
+        return node.map(ReplicaNode::configurations);
+    }
+
+    /** Takes the links that a peer knows, as the handshake of a refused link does. */
+    void learnFrom(SimReplica peer) {
+        node.ifPresent(running -> peer.configurations()
+                .ifPresent(chain -> running.learn(
+                        chain.linksAfter(running.configurations().newest().number()), clock.nowMicros())));
+    }
+
+    /** A command of its own reaches it like a client's. */
+    void submitOwn(ByteString envelope) {
+        happen((running, now) -> {
+            group.tell(watcher -> watcher.arrived(replicaId, envelope));
+            running.submit(envelope, now);
+        });
+    }
+
+    void accepted(long sequence) {
+        highestAccepted = Math.max(highestAccepted, sequence);
+    }
+
+    /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
+    void answersRead(ReadMark mark) {
+        costs.read(node().host().readSteps());
+        if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
+            String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
+            group.violate(new Violation(
+                    "I7", group.nowMicros(), replicaId, 0, "it answers a read with " + mark + ", but " + fault));
+        }
+    }
+
+    boolean isIn(long run) {
+        return run == runs;
+    }
+
+    void send(int to, SimMessage message) {
+        outbox.send(to, message);
+    }
+
+    void answer(DecidedBatch batch, Execution execution) {
+        replies.answer(batch, execution);
+    }
+
+    void sync(long position, Runnable onDisk) {
+        long run = runs;
+        disk.sync(() -> {
+            onDisk.run();
+            if (run == runs) {
+                syncsInInbox++;
+                happen((running, now) -> {
+                    syncsInInbox--;
+                    running.synced(position, now);
+                    reportUsage();
+                });
+            }
+        });
+    }
+
+    /** The replica deletes files when it learns of a sync. So its usage is compared only once it knows what its disk knows. */
+    private void reportUsage() {
+        if (isUsageDue && syncsInInbox == 0) {
+            isUsageDue = false;
+            node.ifPresent(
+                    running -> group.tell(watcher -> watcher.held(group.nowMicros(), replicaId, running.holdings())));
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.Mark;
+
+/**
+ * The operator of a rolling upgrade. It restarts each replica with the new release, and rolls some back for a while. It
+ * orders the switch where a replica holds it up. Byzantine replicas announce drawn versions meanwhile.
+ *
+ * <p>It checks I22: a service switches only if all correct voters have had the new release, or a quorum and the authority
+ * has ordered it. A correct replica stops only for such a switch.
+ */
+final class SimUpgrade implements Observer, OperatorScript {
+    private static final int LOOKS_PER_TIMEOUT = 4;
+    private static final int LOOKS_WITHOUT_BUDGET_MAX = 64;
+    private static final int CLAIMED_VERSION_MAX = 3;
+
+    /** One step of the script. It is tried until it returns true. */
+    private record Step(String what, Predicate<BatchExecutor> attempt) {}
+
+    private final SimGroup group;
+    private final RandomStream random;
+    private final ShellHints hints;
+    private final ArrayDeque<Step> steps = new ArrayDeque<>();
+    private final BitSet everUpgraded = new BitSet();
+    private final BitSet stopped = new BitSet();
+    private final List<ServiceStatus> first;
+    private long healAtMicros;
+    private long progressMicros;
+    private long operation;
+    private int looksWithoutBudget;
+    private boolean hasOrdered;
+    private boolean hasSwitched;
+
+    SimUpgrade(SimGroup group) {
+        this.group = group;
+        this.random = group.random("upgrade");
+        this.hints = new ShellHints(group);
+        this.first = group.newHost(group.session().earlierMounts()).services();
+    }
+
+    /** Draws the script, most of which runs while there are faults. */
+    void start(long faultsEndMicros) {
+        healAtMicros = faultsEndMicros;
+        List<Integer> seats = new ArrayList<>();
+        IntStream.range(0, group.replicaCount())
+                .forEach(replicaId -> seats.add(random.below(seats.size() + 1), replicaId));
+        boolean mayStop = !group.deployment().forgets(); // A replica that stops must not cost the group its votes.
+        int rolledBack = mayStop && random.below(2) == 0 ? random.below(seats.size()) : -1;
+        boolean ordersEarly = mayStop && random.below(3) == 0;
+        steps.add(new Step("the first services", BatchExecutor::hasServices));
+        for (int i = 0; i < seats.size(); i++) {
+            if (ordersEarly && i == seats.size() - 1) {
+                steps.add(new Step("an early order", this::order));
+            }
+            install(seats.get(i), true);
+            if (i == rolledBack) {
+                install(seats.get(random.below(i + 1)), false);
+            }
+        }
+        seats.forEach(replicaId -> install(replicaId, true));
+        steps.add(
+                new Step("the new versions to be in force", host -> isComplete(host) || (isHeldUp() && !order(host))));
+        lookLater();
+    }
+
+    private void install(int replicaId, boolean isNew) {
+        steps.add(new Step(
+                "replica " + replicaId + " to get the " + (isNew ? "new" : "old") + " release",
+                host -> tryInstall(replicaId, isNew)));
+    }
+
+    /** If a restart costs the votes, it waits for the fault budget. If that stays used up, the replica keeps its release. */
+    private boolean tryInstall(int replicaId, boolean isNew) {
+        int f = group.parties().genesis().size().f();
+        boolean runs = !group.replica(replicaId).isCrashed();
+        if (group.machines().isUpgraded(replicaId) == isNew) {
+            return true;
+        } else if (runs && group.deployment().forgets() && !group.isFaulty(replicaId) && group.faultySeats() >= f) {
+            return group.nowMicros() >= healAtMicros && ++looksWithoutBudget > LOOKS_WITHOUT_BUDGET_MAX;
+        }
+        group.machines().setUpgraded(replicaId, isNew);
+        everUpgraded.set(replicaId);
+        if (!isNew) {
+            group.reach(Mark.RELEASE_ROLLED_BACK);
+        }
+        if (runs) {
+            group.crash(replicaId);
+            hints.crashed(replicaId);
+        }
+        if (runs || stopped.get(replicaId)) {
+            group.after(
+                    random.exponential(1 + healAtMicros / 100),
+                    () -> group.restart(replicaId, DiskOutcome.SYNCED_PREFIX));
+        }
+        return true;
+    }
+
+    private boolean isComplete(BatchExecutor host) {
+        return host.services().stream()
+                        .filter(service -> service.versionInForce() == service.newestVersion())
+                        .count()
+                == group.session().mounts().size();
+    }
+
+    private boolean isHeldUp() {
+        return IntStream.range(0, group.replicaCount())
+                .anyMatch(replicaId ->
+                        group.isByzantine(replicaId) || !group.machines().isUpgraded(replicaId));
+    }
+
+    /** Orders every switch, unless a correct replica would stop and lose its votes. Returns whether it did. */
+    private boolean order(BatchExecutor host) {
+        if (group.deployment().forgets()
+                && IntStream.range(0, group.replicaCount())
+                        .anyMatch(replicaId -> !group.isByzantine(replicaId)
+                                && !group.machines().isUpgraded(replicaId))) {
+            return false;
+        }
+        hasOrdered = true;
+        Identity authority = group.parties().authority();
+        operation = Math.max(operation + group.session().mounts().size(), host.firstFreeOperation(authority.id()));
+        List<RequestedOperation> orders = group.session().mounts().stream()
+                .map(mount -> new RequestedOperation(
+                        CoreCommands.TAG,
+                        AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
+                                .in(host.configurations().newest().number())))
+                .toList();
+        ByteString bytes = new EnvelopeSigner(group.parties().groupId(), authority).sign(operation, operation, orders);
+        int node = group.replicaCount();
+        group.tell(watcher -> watcher.asked(new Check.Signed(
+                group.nowMicros(),
+                node,
+                group.parties().envelopes().check(bytes).toOptional().orElseThrow(),
+                false)));
+        group.broadcast(node, new SimMessage.Request(bytes));
+        return true;
+    }
+
+    private void lookLater() {
+        long delayMicros = group.nowMicros() < healAtMicros
+                ? random.exponential(1 + healAtMicros / (3L * group.replicaCount()))
+                : group.settings().leaderTimeoutMicros() / LOOKS_PER_TIMEOUT;
+        group.after(delayMicros, this::look);
+    }
+
+    private void look() {
+        IntStream.range(0, group.replicaCount())
+                .filter(replicaId -> !group.isByzantine(replicaId))
+                .mapToObj(replicaId -> group.replica(replicaId).host())
+                .flatMap(Optional::stream)
+                .max(Comparator.comparingLong(BatchExecutor::sequence))
+                .ifPresent(this::proceed);
+        if (!steps.isEmpty()) {
+            lookLater();
+        }
+    }
+
+    private void proceed(BatchExecutor host) {
+        if (group.nowMicros() < healAtMicros) {
+            IntStream.range(0, group.replicaCount())
+                    .filter(group::isByzantine)
+                    .forEach(replicaId -> announceFalsely(replicaId, host));
+        }
+        if (steps.element().attempt().test(host)) {
+            steps.remove();
+            progressMicros = group.nowMicros();
+        }
+    }
+
+    /** It claims drawn versions of some services, which its code may lack. */
+    private void announceFalsely(int replicaId, BatchExecutor host) {
+        List<Mount> claimed = group.session().mounts().stream()
+                .filter(mount -> random.below(4) > 0)
+                .map(mount -> {
+                    int newest = 1 + random.below(CLAIMED_VERSION_MAX);
+                    return mount.withVersions(1 + random.below(newest), newest);
+                })
+                .toList();
+        Identity key = group.parties().replica(replicaId);
+        long number = host.firstFreeOperation(key.id());
+        RequestedOperation announcement =
+                new RequestedOperation(CoreCommands.TAG, group.newHost(claimed).announcement());
+        group.broadcast(
+                replicaId,
+                new SimMessage.Request(new EnvelopeSigner(group.parties().groupId(), key)
+                        .sign(number, number, List.of(announcement))));
+    }
+
+    @Override
+    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
+        if (group.isByzantine(replicaId)) {
+            return;
+        }
+        BatchExecutor host = group.replica(replicaId).host().orElseThrow();
+        for (ServiceStatus service : host.switched()) {
+            if (first.stream()
+                    .noneMatch(old -> old.tag() == service.tag() && old.newestVersion() >= service.versionInForce())) {
+                hasSwitched = true;
+                judge(replicaId, batch.sequence(), host.configuration(), service);
+            }
+        }
+    }
+
+    private void judge(int replicaId, long sequence, Configuration configuration, ServiceStatus service) {
+        long able = configuration.voters().stream()
+                .filter(voter -> everUpgraded.get(voter) || group.isByzantine(voter))
+                .count();
+        int needed = hasOrdered
+                ? configuration.size().quorum()
+                : configuration.size().n();
+        group.reach(able < configuration.size().n() ? Mark.VERSION_ORDERED : Mark.VERSION_SWITCHED);
+        if (able < needed) {
+            group.violate(new Violation(
+                    "I22",
+                    group.nowMicros(),
+                    replicaId,
+                    sequence,
+                    service.name() + " switches to version " + service.versionInForce() + " although " + able
+                            + " voters can have announced it, and " + needed + " must"));
+        }
+    }
+
+    @Override
+    public void lackedVersion(long atMicros, int replicaId) {
+        stopped.set(replicaId);
+        group.reach(Mark.STOPPED_WITHOUT_VERSION);
+    }
+
+    /** To be called when the run is over. */
+    void end() {
+        stopped.stream()
+                .filter(replicaId -> !hasSwitched && !group.isByzantine(replicaId))
+                .forEach(replicaId -> group.violate(new Violation(
+                        "I22",
+                        group.nowMicros(),
+                        replicaId,
+                        0,
+                        "it has stopped for a version that never came into force")));
+    }
+
+    @Override
+    public Optional<String> awaited() {
+        return Optional.ofNullable(steps.peek()).map(Step::what);
+    }
+
+    @Override
+    public long progressMicros() {
+        return progressMicros;
+    }
+}

@@ -1,0 +1,41 @@
+package org.kingcobra.sim.internal.kernel;
+
+/** Some of the seats of a group, a bit each: as many as the largest group has. */
+public record ReplicaSet(long low, long high) {
+    public static final ReplicaSet NONE = new ReplicaSet(0, 0);
+    public static final ReplicaSet ALL = new ReplicaSet(-1, -1);
+
+    /** Seats that a set can hold. */
+    public static final int SEATS_MAX = 2 * Long.SIZE;
+
+    public boolean has(int replicaId) {
+        long half = replicaId < Long.SIZE ? low : high;
+        return (half >>> replicaId & 1) == 1;
+    }
+
+    public ReplicaSet with(int replicaId) {
+        return has(replicaId) ? this : flipped(replicaId);
+    }
+
+    public ReplicaSet without(int replicaId) {
+        return has(replicaId) ? flipped(replicaId) : this;
+    }
+
+    /** A shift counts modulo the size of a half. */
+    private ReplicaSet flipped(int replicaId) {
+        long bit = 1L << replicaId;
+        return replicaId < Long.SIZE ? new ReplicaSet(low ^ bit, high) : new ReplicaSet(low, high ^ bit);
+    }
+
+    public ReplicaSet or(ReplicaSet other) {
+        return new ReplicaSet(low | other.low, high | other.high);
+    }
+
+    public boolean isWithin(ReplicaSet other) {
+        return (low & ~other.low) == 0 && (high & ~other.high) == 0;
+    }
+
+    public int size() {
+        return Long.bitCount(low) + Long.bitCount(high);
+    }
+}

@@ -1,0 +1,424 @@
+package org.kingcobra.sim.internal.kernel;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.log.VoteRing;
+import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.sim.random.RandomStream;
+
+/**
+ * One replica's disk. What is written is safe when a sync that was asked for later is confirmed, some virtual time after it was
+ * asked for; what a crash leaves of the rest is one of the disk's outcomes.
+ */
+public final class SimDisk implements Storage {
+    private static final long SYNC_LEAST_MICROS = 50;
+    private static final long SYNC_MEAN_MICROS = 100;
+    private static final long SLOWER = 100;
+    private static final long RETRY_MICROS = 10_000;
+    /** How much of a file's end a sync that was not done loses at most, in bytes. */
+    private static final int LOST_MAX_BYTES = 4_096;
+
+    /** Of a file's name, what stands before this says of which kind it is. */
+    private static final char KIND_ENDS = '-';
+
+    /** What the names of files with pages of a state begin with. */
+    private static final String PAGES = "pages-";
+
+    /** What was written when a sync was asked for. */
+    private record Content(long run, long number, NavigableMap<String, Writes> files) {}
+
+    /** A file as the chain of its writes. Few files are ever read, so their bytes are joined only then. */
+    private record Writes(@Nullable Writes before, ByteString last, int size) {
+        static final Writes NONE = of(ByteString.EMPTY);
+
+        static Writes of(ByteString bytes) {
+            return new Writes(null, bytes, bytes.size());
+        }
+
+        ByteString bytes() {
+            byte[] all = new byte[size];
+            for (Writes write = this; write != null; write = write.before) {
+                write.last.copyTo(all, write.size - write.last.size());
+            }
+            return UnsafeByteOperations.unsafeWrap(all);
+        }
+    }
+
+    /** Files whose names begin alike. */
+    private static final class Kind {
+        private final String prefix;
+        private int largestWrite;
+        private int largestFile;
+
+        Kind(String prefix) {
+            this.prefix = prefix;
+        }
+
+        void grew(int by, int to) {
+            largestWrite = Math.max(largestWrite, by);
+            largestFile = Math.max(largestFile, to);
+        }
+    }
+
+    private final EventQueue queue;
+    private final RandomStream random;
+    private NavigableMap<String, Writes> written = new TreeMap<>();
+    private NavigableMap<String, Writes> synced = new TreeMap<>();
+    /** When each file was begun, also of those that are gone, which a crash may bring back. */
+    private final Map<String, Long> begunMicros = new HashMap<>(); // never iterated
+
+    /** For each file, the number of the first sync that covers its beginning. */
+    private final Map<String, Long> begunBeforeSync = new HashMap<>(); // never iterated
+
+    private final TreeMap<String, ByteString> archived = new TreeMap<>();
+
+    /** The archive files that no sync has covered, each with the number of the first sync that will. */
+    private final TreeMap<String, Long> archivedBefore = new TreeMap<>();
+
+    private final List<Kind> kinds = new ArrayList<>();
+    private long failures;
+    private long refusals;
+    private long delays;
+    private long run;
+    private long asked;
+    private long syncedNext;
+    private long busyUntilMicros;
+    private boolean full;
+    private long roomBytes = Long.MAX_VALUE;
+    private boolean failing;
+    private boolean slow;
+    private boolean foundAllSynced = true;
+
+    public SimDisk(EventQueue queue, RandomStream random) {
+        this.queue = queue;
+        this.random = random;
+    }
+
+    @Override
+    public Outcome append(String file, ByteString bytes) {
+        if (full || (roomBytes < Long.MAX_VALUE && use().bytes() + bytes.size() > roomBytes)) {
+            refusals++;
+            return Outcome.NO_SPACE;
+        }
+        ByteString part = failing ? bytes.substring(0, random.below(bytes.size() + 1)) : bytes;
+        Writes before = written.get(file);
+        if (before == null) {
+            begunMicros.put(file, queue.nowMicros());
+            begunBeforeSync.put(file, asked);
+        }
+        Writes after = before == null ? Writes.of(part) : new Writes(before, part, before.size() + part.size());
+        written.put(file, after);
+        kind(file).grew(part.size(), after.size());
+        failures += failing ? 1 : 0;
+        return failing ? Outcome.FAILED : Outcome.WRITTEN;
+    }
+
+    /** Of a file, or of what all names of its kind begin with. */
+    private Kind kind(String file) {
+        for (Kind kind : kinds) {
+            if (file.startsWith(kind.prefix)) {
+                return kind;
+            }
+        }
+        Kind another = new Kind(file.substring(0, file.indexOf(KIND_ENDS) + 1));
+        kinds.add(another);
+        return another;
+    }
+
+    @Override
+    public void delete(String file) {
+        written.remove(file);
+    }
+
+    @Override
+    public SortedSet<String> files() {
+        return new TreeSet<>(written.navigableKeySet());
+    }
+
+    @Override
+    public ByteString read(String file) {
+        return written.getOrDefault(file, Writes.NONE).bytes();
+    }
+
+    @Override
+    public Outcome archive(String file, ByteString bytes) {
+        if (!takesWrites()) {
+            return full ? Outcome.NO_SPACE : Outcome.FAILED;
+        }
+        if (!archived.containsKey(file)) {
+            archivedBefore.put(file, asked);
+        }
+        archived.put(file, bytes);
+        return Outcome.WRITTEN;
+    }
+
+    @Override
+    public ByteString readArchived(String file, int offset, int length) {
+        return ArchiveStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+    }
+
+    @Override
+    public void quarantine(String file) {
+        archived.remove(file);
+    }
+
+    /** Only {@code recover} reads such files again, so the simulated disk forgets them. */
+    @Override
+    public Outcome setAside(String reason, long lastSequence) {
+        if (!takesWrites()) {
+            return full ? Outcome.NO_SPACE : Outcome.FAILED;
+        }
+        written.keySet().removeIf(file -> !VoteRing.holds(file));
+        synced = new TreeMap<>(Maps.filterKeys(synced, VoteRing::holds));
+        return Outcome.WRITTEN;
+    }
+
+    @Override
+    public void discardSetAside(long sequence) {
+        // They were forgotten when they were moved.
+    }
+
+    /** Makes safe what was written so far, and says so later; never, if there is a crash before. A failing disk is asked again. */
+    public void sync(Runnable confirmed) {
+        Content content = new Content(run, asked++, new TreeMap<>(written));
+        long micros = SYNC_LEAST_MICROS + random.exponential(SYNC_MEAN_MICROS);
+        delays += slow ? 1 : 0;
+        busyUntilMicros = Math.max(busyUntilMicros, queue.nowMicros() + (slow ? micros * SLOWER : micros));
+        queue.after(busyUntilMicros - queue.nowMicros(), () -> confirm(content, confirmed));
+    }
+
+    private void confirm(Content content, Runnable confirmed) {
+        if (content.run != run) {
+            return;
+        }
+        if (failing) {
+            queue.after(RETRY_MICROS, () -> confirm(content, confirmed));
+            return;
+        }
+        if (content.number >= syncedNext) { // else a later one, which holds all of this, was faster
+            syncedNext = content.number + 1;
+            synced = content.files;
+            archivedBefore.values().removeIf(sync -> sync < syncedNext);
+        }
+        confirmed.run();
+    }
+
+    /** Makes safe what was written so far, at once: what was there before the run. */
+    public void settle() {
+        synced = new TreeMap<>(written);
+    }
+
+    /** What is on it at the moment, whether or not that is safe. */
+    public DiskUse use() {
+        long bytes = 0;
+        long oldestMicros = Long.MAX_VALUE;
+        for (Map.Entry<String, Writes> file : written.entrySet()) {
+            bytes += file.getValue().size();
+            if (!file.getKey().startsWith(PAGES) && !VoteRing.holds(file.getKey())) {
+                oldestMicros = Math.min(oldestMicros, begunMicros.getOrDefault(file.getKey(), 0L));
+            }
+        }
+        return new DiskUse(bytes, written.size(), oldestMicros);
+    }
+
+    /** The part of {@link #use} that is the ring of votes. */
+    public DiskUse ringUse() {
+        Map<String, Writes> ring = Maps.filterKeys(written, VoteRing::holds);
+        return new DiskUse(ring.values().stream().mapToLong(Writes::size).sum(), ring.size(), Long.MAX_VALUE);
+    }
+
+    /** How many syncs were asked for. */
+    public long syncsAsked() {
+        return asked;
+    }
+
+    /** Whether the file is there, and a confirmed sync covers its beginning. */
+    public boolean isBegunAndSynced(String file) {
+        return written.containsKey(file) && begunBeforeSync.getOrDefault(file, -1L) < syncedNext;
+    }
+
+    /** So many of the first ones are confirmed, or a later one is. */
+    public long syncsDone() {
+        return syncedNext;
+    }
+
+    /** Whether it is neither full nor failing. */
+    public boolean takesWrites() {
+        return !full && !failing;
+    }
+
+    /** The most that was ever written at once to a file of a kind, in bytes. */
+    public int largestWrite(String kind) {
+        return kind(kind).largestWrite;
+    }
+
+    /** The most that a file of a kind ever held, in bytes. */
+    public int largestFile(String kind) {
+        return kind(kind).largestFile;
+    }
+
+    /** How many writes have failed. */
+    public long failures() {
+        return failures;
+    }
+
+    /** How many writes have found no room. */
+    public long refusals() {
+        return refusals;
+    }
+
+    /** How many syncs took longer since the disk was slow. */
+    public long delays() {
+        return delays;
+    }
+
+    /** No room for more. */
+    public void setFull(boolean isFull) {
+        full = isFull;
+    }
+
+    /** All files together may have so many bytes; what is deleted makes room. */
+    public void setRoom(long bytes) {
+        roomBytes = bytes;
+    }
+
+    /** Writes fail, having been done in part. */
+    public void setFailing(boolean isFailing) {
+        failing = isFailing;
+    }
+
+    public void setSlow(boolean isSlow) {
+        slow = isSlow;
+    }
+
+    /** The process dies: nothing is confirmed any more. What is left is told by one of the following. */
+    public void halt() {
+        run++;
+    }
+
+    /** The process dies: exactly what was synced is left. */
+    public void crash() {
+        run++;
+        written = new TreeMap<>(synced);
+        archived.keySet().removeAll(archivedBefore.keySet());
+        foundAllSynced = true;
+    }
+
+    /** The process dies, and nothing else: all that was written is left, and as safe as it was. */
+    public void keepAll() {
+        run++;
+        foundAllSynced =
+                Maps.transformValues(written, Writes::bytes).equals(Maps.transformValues(synced, Writes::bytes));
+    }
+
+    /** Whether all that was left by the last crash had been synced. */
+    public boolean hasFoundAllSynced() {
+        return foundAllSynced;
+    }
+
+    /**
+     * The process dies: of each file some of what was not synced is left, with the last bytes of that damaged; and of the files that
+     * were deleted some are back.
+     */
+    public void tear() {
+        run++;
+        TreeMap<String, Writes> left = new TreeMap<>();
+        for (String file : allFiles()) {
+            ByteString safe = synced.getOrDefault(file, Writes.NONE).bytes();
+            ByteString whole = read(file);
+            boolean grew = whole.startsWith(safe);
+            ByteString torn = grew ? safe.concat(damaged(part(whole.substring(safe.size())))) : safe;
+            boolean isDeleted = synced.containsKey(file) && !written.containsKey(file) && random.below(2) == 0;
+            if (!isDeleted && (synced.containsKey(file) || !torn.isEmpty())) {
+                left.put(file, Writes.of(torn));
+            }
+        }
+        settle(left);
+    }
+
+    private SortedSet<String> allFiles() {
+        TreeSet<String> files = new TreeSet<>(written.keySet());
+        files.addAll(synced.keySet());
+        return files;
+    }
+
+    private ByteString part(ByteString bytes) {
+        return bytes.substring(0, random.below(bytes.size() + 1));
+    }
+
+    /** With some bytes zeroed, as sectors that were never written, perhaps before others that were; nothing in every other case. */
+    private ByteString damaged(ByteString bytes) {
+        if (bytes.isEmpty() || random.below(2) == 0) {
+            return bytes;
+        }
+        int from = random.below(bytes.size());
+        int to = random.below(2) == 0 ? bytes.size() : from + random.below(bytes.size() - from);
+        return bytes.substring(0, from)
+                .concat(ByteString.copyFrom(new byte[to - from]))
+                .concat(bytes.substring(to));
+    }
+
+    /** The process dies, and one bit flips in what was synced, and one in the archive. */
+    public void rot() {
+        crash();
+        List<String> files =
+                written.keySet().stream().filter(file -> !read(file).isEmpty()).toList();
+        if (!files.isEmpty()) {
+            String file = random.pick(files);
+            written.put(file, Writes.of(flipped(read(file))));
+        }
+        if (!archived.isEmpty()) {
+            archived.computeIfPresent(random.pick(List.copyOf(archived.keySet())), (file, bytes) -> flipped(bytes));
+        }
+        settle(written);
+    }
+
+    private ByteString flipped(ByteString file) {
+        byte[] bytes = file.toByteArray();
+        bytes[random.below(bytes.length)] ^= (byte) (1 << random.below(Byte.SIZE));
+        return ByteString.copyFrom(bytes);
+    }
+
+    /** The process dies, and the end of what was confirmed as synced, in each file, was not. */
+    public void loseSynced() {
+        crash();
+        for (String file : new ArrayList<>(written.keySet())) {
+            ByteString safe = read(file);
+            int lost = random.below(Math.min(safe.size(), LOST_MAX_BYTES) + 1);
+            written.put(file, Writes.of(safe.substring(0, safe.size() - lost)));
+        }
+        settle(written);
+    }
+
+    /** The process dies, and everything is gone. */
+    public void loseAll() {
+        run++;
+        archived.clear();
+        settle(new TreeMap<>());
+    }
+
+    private void settle(NavigableMap<String, Writes> left) {
+        written = left;
+        archivedBefore.clear();
+        synced = new TreeMap<>(left);
+        foundAllSynced = true;
+    }
+
+    /**
+     * What a disk holds.
+     *
+     * @param oldestMicros when the oldest of its files was begun, except pages of a state and the ring of votes, which stay longer
+     */
+    public record DiskUse(long bytes, int files, long oldestMicros) {}
+}

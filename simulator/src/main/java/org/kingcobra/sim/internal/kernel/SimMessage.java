@@ -1,0 +1,151 @@
+package org.kingcobra.sim.internal.kernel;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.transfer.TransferCodec;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.sim.kernel.SimNetwork;
+import org.kingcobra.sim.random.RandomStream;
+
+/**
+ * What travels between nodes. Values travel as they are, since they cannot be changed; where a link corrupts one, it goes through
+ * its bytes.
+ */
+public sealed interface SimMessage {
+    ByteString bytes();
+
+    /** What arrives when one bit flips on the way; nothing where that can be read as no message. */
+    default Optional<SimMessage> corrupted(RandomStream random) {
+        byte[] changed = bytes().toByteArray();
+        if (changed.length > 0) {
+            changed[random.below(changed.length)] ^= (byte) (1 << random.below(Byte.SIZE));
+        }
+        return read(ByteString.copyFrom(changed));
+    }
+
+    /** A changed SUSPECT is lost, as under TLS. So is a changed vote where replicas trust their links. Any other arrives. */
+    static SimNetwork.Corruption<SimMessage> corruption(OrderSettings settings) {
+        boolean areTrusted = settings.shortcuts().trustsLinks();
+        return (message, random) -> message.corrupted(random)
+                .filter(changed -> !(changed instanceof Ordering ordering
+                        && (ordering.message() instanceof Message.Suspect
+                                || (areTrusted && ordering.message() instanceof Message.VoteMessage))));
+    }
+
+    /** A message of this kind from bytes. */
+    Optional<SimMessage> read(ByteString bytes);
+
+    /** Between replicas. */
+    record Ordering(Message message) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return MessageCodec.encode(message);
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString bytes) {
+            return MessageCodec.decode(bytes).map(Ordering::new);
+        }
+    }
+
+    /** Between replicas, about states. */
+    record Transfer(TransferMessage message) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return TransferCodec.encode(message);
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString bytes) {
+            return TransferCodec.decode(bytes).map(Transfer::new);
+        }
+    }
+
+    /** From a client: a signed envelope. */
+    record Request(ByteString bytes) implements SimMessage {
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.of(new Request(changed));
+        }
+    }
+
+    /** To a client: the replica's signed answer. Clients trust their links, so a corrupted one is lost, as under TLS. */
+    record Answer(SignedReply reply) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return reply.toByteString();
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.empty();
+        }
+    }
+
+    /** To a client: the leader of the regency that the replica has installed. The link drops a corrupted one. */
+    record Hint(LeaderHint hint) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return ByteString.copyFrom(Longs.toByteArray(hint.regency()));
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * From a client: a question outside the order. Nobody signs it or the answer: who said so is known by the link, on which what
+     * was changed does not arrive.
+     *
+     * @param number of the client's reads
+     * @param minimum to be executed before the answer
+     */
+    record Read(long number, long minimum, RequestedOperation operation) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return operation.payload();
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.empty();
+        }
+    }
+
+    /** To a client: the replica has no room for its envelope. The link drops a corrupted one. */
+    record Refusal(Notice.Busy busy) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return busy.client().client().key();
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.empty();
+        }
+    }
+
+    /** To a client. */
+    record ReadAnswer(long number, ReadResponse answer) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return answer.digest().bytes();
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.empty();
+        }
+    }
+}

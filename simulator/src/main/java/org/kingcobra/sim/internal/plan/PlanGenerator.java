@@ -1,0 +1,357 @@
+package org.kingcobra.sim.internal.plan;
+
+import com.google.common.collect.Sets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.Fault.Byzantine;
+import org.kingcobra.sim.fault.Fault.ClientFault;
+import org.kingcobra.sim.fault.Fault.Clog;
+import org.kingcobra.sim.fault.Fault.Crash;
+import org.kingcobra.sim.fault.Fault.DiskFault;
+import org.kingcobra.sim.fault.Fault.Links;
+import org.kingcobra.sim.fault.Fault.OneWay;
+import org.kingcobra.sim.fault.Fault.Partition;
+import org.kingcobra.sim.fault.Fault.Pause;
+import org.kingcobra.sim.fault.Fault.Restart;
+import org.kingcobra.sim.fault.Fault.Skew;
+import org.kingcobra.sim.fault.Fault.Twins;
+import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.Occasion;
+import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
+import org.kingcobra.sim.random.RandomStream;
+
+/**
+ * The default generator. It knows nothing of the protocol but its timeouts and what its messages are: an incident often begins just when an earlier one
+ * has made the replicas change leaders, and a replica often crashes in the middle of what it says.
+ */
+public final class PlanGenerator {
+    private static final List<Long> SHORT_MICROS = List.of(500L, 3_000L, 20_000L);
+
+    private static final Set<Behaviour> DIVIDING =
+            Sets.immutableEnumSet(Behaviour.EQUIVOCATOR, Behaviour.TWIN_PROPOSALS, Behaviour.COLLUSION);
+
+    private static final List<Behaviour> PATIENT = List.of(Behaviour.RECANTING, Behaviour.HOARDER);
+
+    private final RandomStream random;
+    private final Swarm swarm;
+    private final List<Fault> faults = new ArrayList<>();
+    private final List<Long> moments = new ArrayList<>();
+
+    private PlanGenerator(RandomStream random, Swarm swarm) {
+        this.random = random;
+        this.swarm = swarm;
+    }
+
+    public static FaultPlan generate(RandomStream random, Swarm swarm) {
+        PlanGenerator plans = new PlanGenerator(random, swarm);
+        plans.faults.add(new Links(TimeSpan.ever(), swarm.links()));
+        plans.addByzantineSeats();
+        List<FaultKind> kinds = swarm.enabled().stream()
+                .filter(kind -> kind != FaultKind.BYZANTINE && kind != FaultKind.TWINS)
+                .toList();
+        for (int incident = 0; incident < swarm.incidents() && !kinds.isEmpty(); incident++) {
+            plans.addIncident(random.pick(kinds));
+        }
+        return new FaultPlan(plans.faults);
+    }
+
+    /** Mostly all f of them, where there are any: fewer find less; and often by one plan, where there are several. */
+    private void addByzantineSeats() {
+        if (!swarm.enabled().contains(FaultKind.BYZANTINE)) {
+            return;
+        }
+        int place = random.below(3); // the first leader, or the one after it, or anybody
+        int first = Math.min(place < 2 ? place : random.below(swarm.replicas()), swarm.replicas() - 1);
+        int apart = 1 + random.below(2); // in a row, or an honest one between them
+        if (swarm.f() > 1 && random.below(3) == 0) {
+            addColluders(first, apart);
+            return;
+        }
+        boolean areFewer = swarm.f() > 1 && random.below(3) == 0; // then others may forget votes
+        int byzantine = areFewer ? 1 + random.below(swarm.f()) : swarm.f();
+        for (int i = 0; i < byzantine; i++) {
+            int replicaId = (first + i * apart) % swarm.replicas();
+            if (random.below(6) == 0) {
+                faults.add(new Twins(replicaId, lastingWindow()));
+                continue;
+            }
+            int behaviours = 1 + random.below(3);
+            for (int misbehaviour = 0; misbehaviour < behaviours; misbehaviour++) {
+                addMisbehaviour(replicaId, behaviour(replicaId));
+            }
+        }
+    }
+
+    /** Who divides the others over two values often shows the first one afterwards, whatever has become of it. */
+    private void addMisbehaviour(int replicaId, Behaviour behaviour) {
+        TimeSpan window = lastingWindow();
+        faults.add(new Byzantine(replicaId, window, behaviour));
+        boolean isFollowedUp = random.below(2) == 0;
+        if (DIVIDING.contains(behaviour) && isFollowedUp) {
+            faults.add(new Byzantine(replicaId, TimeSpan.ever(), Behaviour.FALSE_STOP_DATA));
+        }
+        if (PATIENT.contains(behaviour) && isFollowedUp && swarm.enabled().contains(FaultKind.CRASH)) {
+            addWhatItWaitsFor(replicaId, behaviour, window.fromMicros());
+        }
+    }
+
+    /** Somebody votes and is gone for a while; or the next leader is, before what it has proposed is decided. */
+    private void addWhatItWaitsFor(int faulty, Behaviour behaviour, long at) {
+        boolean isLeader = behaviour == Behaviour.HOARDER;
+        int distance = isLeader ? 1 : 1 + random.below(swarm.replicas() - 1);
+        int replicaId = (faulty + distance) % swarm.replicas();
+        faults.add(new Crash(replicaId, at, isLeader ? Occasion.ACCEPTS : Occasion.WRITES));
+        faults.add(new Restart(replicaId, at + random.exponential(4 * timeoutMicros()), keepingAll()));
+    }
+
+    /**
+     * The first leader can misbehave for long, and mislead later ones. Only a leader after a change can misreport what
+     * it starts from. So they do this more often.
+     */
+    private Behaviour behaviour(int replicaId) {
+        if (replicaId > 1 || random.below(4) > 0) {
+            return random.pick(Behaviour.class);
+        }
+        return replicaId == 1 ? Behaviour.FALSE_SYNC : random.pick(PATIENT);
+    }
+
+    /** They begin together, and some do something else besides. */
+    private void addColluders(int first, int apart) {
+        TimeSpan window = lastingWindow();
+        for (int i = 0; i < swarm.f(); i++) {
+            int replicaId = (first + i * apart) % swarm.replicas();
+            faults.add(new Byzantine(replicaId, window, Behaviour.COLLUSION));
+            if (random.below(2) == 0) {
+                faults.add(new Byzantine(replicaId, lastingWindow(), random.pick(Behaviour.class)));
+            }
+        }
+    }
+
+    /** Mostly for the whole run and beyond, so that the group must live with it. */
+    private TimeSpan lastingWindow() {
+        return random.below(3) > 0 ? TimeSpan.ever() : new TimeSpan(moment(), TimeSpan.EVER_MICROS);
+    }
+
+    private void addIncident(FaultKind kind) {
+        switch (kind) {
+            case CRASH, RESTART -> addCrash();
+            case PAUSE -> faults.add(new Pause(replicaId(), window()));
+            case SKEW -> faults.add(new Skew(replicaId(), window(), ratePpm(), random.exponential(timeoutMicros())));
+            case PARTITION -> addPartitions();
+            case ONE_WAY -> faults.add(new OneWay(window(), someNodes(), someNodes()));
+            case LINKS -> faults.add(new Links(window(), burst()));
+            case CLOG -> addClogs();
+            case DISK -> addDiskFault();
+            case CLIENT -> faults.add(new ClientFault(client(), window(), random.pick(ClientFaultKind.class)));
+            case BYZANTINE, TWINS -> throw new IllegalArgumentException("expected a passing incident, got " + kind);
+        }
+    }
+
+    private long timeoutMicros() {
+        return swarm.settings().leaderTimeoutMicros();
+    }
+
+    /** At any time; or soon after an earlier incident; or when that has made the others change the leader. */
+    private long moment() {
+        long end = swarm.healAtMicros() * 19 / 20; // what begins later is over before it does anything
+        long at = random.below((int) end);
+        int how = moments.isEmpty() ? 0 : random.below(4);
+        if (how == 1) {
+            at = random.pick(moments) + random.exponential(random.pick(SHORT_MICROS));
+        } else if (how >= 2) {
+            long timeouts = 1L << random.below(3); // the leader timeout doubles
+            at = random.pick(moments) + timeouts * timeoutMicros() + random.exponential(random.pick(SHORT_MICROS));
+        }
+        long within = at < end ? at : random.below((int) end);
+        moments.add(within);
+        return within;
+    }
+
+    /** From an instant to several timeouts. */
+    private TimeSpan window() {
+        long from = moment();
+        long mean = random.below(2) == 0 ? random.pick(SHORT_MICROS) : (1L << random.below(3)) * timeoutMicros();
+        return new TimeSpan(from, Math.min(from + 1 + random.exponential(mean), TimeSpan.EVER_MICROS));
+    }
+
+    /** The first leaders more often than others. */
+    private int replicaId() {
+        return random.below(3) == 0 ? random.below(Math.min(2, swarm.replicas())) : random.below(swarm.replicas());
+    }
+
+    /** All but the first, which stays honest so that there is somebody to be served. */
+    private int client() {
+        return 1 + random.below(swarm.clients() - 1);
+    }
+
+    private int ratePpm() {
+        return random.below(2 * Skew.RATE_MAX_PPM + 1) - Skew.RATE_MAX_PPM;
+    }
+
+    /** One seat; or several in a row; or all at once, as when the lights go out; or one again and again; or each leader in turn. */
+    private void addCrash() {
+        int how = random.below(8);
+        if (how == 2) {
+            addCrashLoop();
+            return;
+        }
+        if (how == 3) {
+            addLostLocks();
+            return;
+        }
+        TimeSpan down = window();
+        int crashing = how == 0 ? swarm.replicas() : how == 1 ? 2 : 1;
+        int first = replicaId();
+        for (int i = 0; i < crashing; i++) {
+            int replicaId = (first + i) % swarm.replicas();
+            Occasion when = crashing > 2 || random.below(2) == 0 ? Occasion.AT_ONCE : random.pick(Occasion.class);
+            faults.add(new Crash(replicaId, down.fromMicros(), when));
+            if (random.below(4) > 0) {
+                long up = down.untilMicros() + random.exponential(random.pick(SHORT_MICROS));
+                faults.add(new Restart(replicaId, up, outcome()));
+            }
+        }
+    }
+
+    /** It starts each time, and crashes over what it then does. */
+    private void addCrashLoop() {
+        int replicaId = replicaId();
+        Occasion when = random.pick(Occasion.class);
+        long at = moment();
+        int crashes = 2 + random.below(3);
+        for (int crash = 0; crash < crashes; crash++) {
+            faults.add(new Crash(replicaId, at, when));
+            at += 1 + random.exponential(random.pick(SHORT_MICROS));
+            faults.add(new Restart(replicaId, at, keepingAll()));
+            at += 1 + random.exponential(random.pick(SHORT_MICROS));
+        }
+    }
+
+    /**
+     * One leader after the other goes as soon as it is locked on a value, perhaps alone, and is back when the next one has started:
+     * so the regency after that hears of several locks.
+     */
+    private void addLostLocks() {
+        int first = replicaId();
+        int leaders = 1 + random.below(3);
+        long at = moment();
+        for (int leader = 0; leader < leaders; leader++) {
+            int replicaId = (first + leader) % swarm.replicas();
+            long changed = at + timeoutMicros() + random.exponential(timeoutMicros());
+            faults.add(new Crash(replicaId, at, Occasion.ACCEPTS));
+            faults.add(new Restart(replicaId, changed + random.exponential(random.pick(SHORT_MICROS)), keepingAll()));
+            at = changed;
+        }
+    }
+
+    /**
+     * At any time; or as a replica that was away for long catches up, which then crashes: often as it vouches for a state, of which
+     * its disk may lack something.
+     */
+    private void addDiskFault() {
+        int replicaId = replicaId();
+        TimeSpan window = window();
+        DiskFaultKind what = random.pick(DiskFaultKind.class);
+        if (swarm.enabled().contains(FaultKind.CRASH) && random.below(2) == 0) {
+            what = random.below(2) == 0 ? DiskFaultKind.FULL : what;
+            long away = random.exponential((1L << random.below(4)) * timeoutMicros());
+            faults.add(new Crash(replicaId, Math.max(0, window.fromMicros() - away)));
+            faults.add(new Restart(replicaId, window.fromMicros(), keepingAll()));
+            long up = window.untilMicros() + 1 + random.exponential(timeoutMicros());
+            Occasion when = random.below(2) == 0 ? Occasion.SIGNS_CHECKPOINT : random.pick(Occasion.class);
+            faults.add(new Crash(replicaId, window.untilMicros(), when));
+            faults.add(new Restart(replicaId, up, keepingAll()));
+        }
+        faults.add(new DiskFault(replicaId, window, what));
+    }
+
+    /** Half of the time what a disk should do. */
+    private DiskOutcome outcome() {
+        return random.below(2) == 0 ? keepingAll() : random.pick(DiskOutcome.class);
+    }
+
+    /** The machine lost its power, or the replica's process alone has died. */
+    private DiskOutcome keepingAll() {
+        return random.below(2) == 0 ? DiskOutcome.SYNCED_PREFIX : DiskOutcome.KILLED;
+    }
+
+    /** One; or one after the other, others together each time, as long as it takes to change leaders (Twins, OPODIS 2021). */
+    private void addPartitions() {
+        if (random.below(2) == 0) {
+            faults.add(new Partition(window(), groups()));
+            return;
+        }
+        int rounds = 2 + random.below(4);
+        long from = moment();
+        for (int round = 0; round < rounds; round++) {
+            long until = from + 1 + timeoutMicros() / 2 + random.exponential(timeoutMicros());
+            faults.add(new Partition(new TimeSpan(from, until), groups()));
+            from = until;
+        }
+    }
+
+    private List<List<Integer>> groups() {
+        List<List<Integer>> groups = new ArrayList<>(List.of(new ArrayList<>(), new ArrayList<>()));
+        boolean withClients = random.below(3) == 0;
+        int bridge = random.below(4) == 0 ? random.below(swarm.replicas()) : -1;
+        for (int node = 0; node < (withClients ? swarm.nodes() : swarm.replicas()); node++) {
+            int side = random.below(2);
+            groups.get(side).add(node);
+            if (node == bridge) {
+                groups.get(1 - side).add(node);
+            }
+        }
+        int moved = random.below(swarm.replicas());
+        for (int side = 0; side < groups.size(); side++) {
+            if (groups.get(side).stream().noneMatch(node -> node < swarm.replicas())) { // and nobody would be cut off
+                groups.get(side).add(moved);
+                groups.get(1 - side).remove((Integer) moved);
+            }
+        }
+        groups.removeIf(List::isEmpty);
+        return groups;
+    }
+
+    private List<Integer> someNodes() {
+        List<Integer> some = new ArrayList<>();
+        for (int node = 0; node < swarm.replicas(); node++) {
+            if (random.below(2) == 0) {
+                some.add(node);
+            }
+        }
+        return some.isEmpty() ? List.of(replicaId()) : some;
+    }
+
+    private LinkPolicy burst() {
+        return new LinkPolicy(
+                random.pick(List.of(0L, 1_000L, 10_000L)),
+                random.pick(List.of(100L, 3_000L, 30_000L)),
+                random.pick(List.of(0, 100_000, 500_000)),
+                random.pick(List.of(0, 100_000, 500_000)),
+                random.pick(List.of(0, 10_000, 100_000)));
+    }
+
+    private void addClogs() {
+        int from = replicaId();
+        TimeSpan window = window();
+        if (random.below(2) == 0) {
+            faults.add(new Clog(
+                    window, from, (from + 1 + random.below(Math.max(1, swarm.replicas() - 1))) % swarm.replicas()));
+            return;
+        }
+        for (int to = 0; to < swarm.replicas(); to++) { // all it says comes late, to each at another time
+            long until = window.untilMicros() + random.exponential(random.pick(SHORT_MICROS));
+            if (to != from) {
+                faults.add(new Clog(new TimeSpan(window.fromMicros(), until), from, to));
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package org.kingcobra.sim.internal.timeline;
+
+import com.google.common.collect.ImmutableList;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.timeline.Timeline.Moment;
+import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
+import org.kingcobra.sim.report.SimReport;
+
+/** Which moments are shown: all that are rare, and of the ordinary ones those around the first violation, or the last ones. */
+final class Rows {
+    /** Ordinary moments on one page. */
+    static final int ORDINARY_MAX = 1_500;
+    /** Of them so many after the violation. */
+    private static final int ORDINARY_BEHIND = 200;
+
+    private Rows() {}
+
+    static List<TimelineRow> of(SimReport report, Timeline timeline, List<Moment> faults) {
+        List<Moment> rare = new ArrayList<>(faults);
+        List<Moment> ordinary = new ArrayList<>();
+        timeline.moments().forEach(moment -> (moment.kind().isOrdinary() ? ordinary : rare).add(moment));
+        report.violations().forEach(violation -> rare.add(moment(violation, report)));
+        long centreMicros = report.violations().stream()
+                .mapToLong(Violation::atMicros)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        int before = (int) ordinary.stream()
+                .filter(moment -> moment.atMicros() <= centreMicros)
+                .count();
+        int end = Math.min(ordinary.size(), before + ORDINARY_BEHIND);
+        int begin = Math.max(0, end - ORDINARY_MAX);
+        List<Moment> shown = new ArrayList<>(ordinary.subList(begin, end));
+        shown.addAll(rare);
+        shown.sort(Comparator.comparingLong(Moment::atMicros)); // stable: what happened first at a time comes first
+        return together(shown);
+    }
+
+    private static List<TimelineRow> together(List<Moment> moments) {
+        List<TimelineRow> rows = new ArrayList<>();
+        for (Moment moment : moments) {
+            int last = rows.size() - 1;
+            if (last >= 0 && rows.get(last).hasRoomFor(moment)) {
+                rows.set(last, rows.get(last).with(moment));
+            } else {
+                rows.add(TimelineRow.of(moment));
+            }
+        }
+        return rows;
+    }
+
+    private static Moment moment(Violation violation, SimReport report) {
+        return new Moment(
+                violation.atMicros(),
+                violation.node(),
+                Kind.VIOLATES,
+                violation.invariant() + ", "
+                        + ReportText.where(violation, report.scenario().replicas())
+                        + violation.details().stream().map(line -> "\n" + line).collect(Collectors.joining()));
+    }
+
+    /** One line of the page: what some nodes did at about the same time. */
+    record TimelineRow(List<Moment> moments) {
+        /** How far apart they may be. */
+        private static final long TOGETHER_MICROS = 2_000;
+
+        TimelineRow {
+            moments = ImmutableList.copyOf(moments);
+        }
+
+        static TimelineRow of(Moment first) {
+            return new TimelineRow(ImmutableList.of(first));
+        }
+
+        Moment first() {
+            return moments.get(0);
+        }
+
+        TimelineRow with(Moment next) {
+            return new TimelineRow(
+                    ImmutableList.<Moment>builder().addAll(moments).add(next).build());
+        }
+
+        /** What others do of the same kind may stand beside it: the order within a line tells nothing then. */
+        boolean hasRoomFor(Moment next) {
+            return next.kind() == first().kind()
+                    && !next.kind().isWide()
+                    && next.atMicros() - first().atMicros() <= TOGETHER_MICROS
+                    && moments.stream().noneMatch(moment -> moment.node() == next.node());
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package org.kingcobra.sim.internal.workload;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.Linearizability;
+import org.kingcobra.sim.internal.check.Linearizability.Operation;
+import org.kingcobra.sim.internal.check.Linearizability.Sequential;
+import org.kingcobra.sim.internal.check.Linearizability.Verdict;
+
+/**
+ * I7 as clients see it: what they asked and were told, fast reads included, could have happened one operation at a time. What a
+ * dishonest client signed, or nobody was told of, may take effect at any time after it was signed. What was ordered must fit the
+ * group's order, so {@link OrderedRegister} lets each such operation follow only on the one ordered before it, which leaves the search
+ * next to nothing to try but where among them the fast reads belong.
+ */
+final class LinearRegisters implements Check {
+    /** Orders that are tried for each register; a correct history needs about as many as it has operations. */
+    private static final long STEPS_MAX = 100_000;
+
+    private record Asked(OperationId id, RequestedOperation operation) {}
+
+    private record Placed(
+            long place, long calledMicros, long returnedMicros, ByteString input, Optional<Reply> output) {}
+
+    private final Violations findings;
+    private final Order order;
+    private final List<Asked> asked = new ArrayList<>();
+    private final Map<Asked, Long> calledMicros = new HashMap<>(); // never iterated
+    private final Map<OperationId, Operation<OperationId, Reply>> answers = new HashMap<>(); // never iterated
+    private final List<Operation<OrderedRegister.Input, Reply>> history = new ArrayList<>();
+
+    LinearRegisters(Violations findings, Order order) {
+        this.findings = findings;
+        this.order = order;
+    }
+
+    @Override
+    public void signed(Signed event) {
+        Envelope envelope = event.envelope();
+        for (int i = 0; i < envelope.operations().size(); i++) {
+            RequestedOperation operation = envelope.operations().get(i);
+            Asked one = new Asked(envelope.operationId(i), operation);
+            if (Register.isReadable(operation) && calledMicros.putIfAbsent(one, event.atMicros()) == null) {
+                asked.add(one);
+            }
+        }
+    }
+
+    @Override
+    public void answered(Answered event) {
+        for (int i = 0; i < event.replies().size(); i++) {
+            OperationId id = event.operation(i);
+            answers.put(
+                    id,
+                    new Operation<>(
+                            0, event.atMicros(), id, Optional.of(event.replies().get(i))));
+        }
+    }
+
+    @Override
+    public void read(Read event) {
+        history.add(new Operation<>(
+                event.askedMicros(),
+                event.answeredMicros(),
+                OrderedRegister.Input.unordered(event.operation().payload()),
+                Optional.of(event.reply())));
+    }
+
+    @Override
+    public void ended(Ending event) {
+        if (!findings.list().isEmpty()) {
+            return; // the order itself is in doubt
+        }
+        long began = 0;
+        TreeMap<String, Long> counts = new TreeMap<>();
+        for (Placed placed : ordered()) {
+            began = Math.max(began, placed.calledMicros());
+            if (placed.returnedMicros() < began) {
+                return; // the order contradicts real time, as another invariant tells
+            }
+            long number = counts.merge(Register.key(placed.input()), 1L, Long::sum);
+            OrderedRegister.Input input = new OrderedRegister.Input(number, placed.input());
+            history.add(new Operation<>(began, placed.returnedMicros(), input, placed.output()));
+        }
+        Verdict verdict = Linearizability.checkEach(
+                new OrderedRegister(), history, input -> Register.key(input.payload()), STEPS_MAX);
+        if (verdict != Verdict.LINEARIZABLE) {
+            String what = verdict == Verdict.NOT_LINEARIZABLE
+                    ? "what clients were told could not have happened one operation at a time"
+                    : "no order was found in which what clients were told could have happened";
+            findings.add(new Violation("I7", event.atMicros(), Violation.NOWHERE, 0, what));
+        }
+    }
+
+    private List<Placed> ordered() {
+        List<Placed> ordered = new ArrayList<>();
+        for (Asked one : asked) {
+            long called = calledMicros.getOrDefault(one, 0L);
+            Optional<Operation<OperationId, Reply>> answer = Optional.ofNullable(answers.get(one.id()));
+            order.placeOf(one.id(), one.operation())
+                    .ifPresent(place -> ordered.add(new Placed(
+                            place,
+                            called,
+                            answer.map(Operation::returnedMicros).orElse(Linearizability.NEVER),
+                            one.operation().payload(),
+                            answer.flatMap(Operation::output))));
+        }
+        ordered.sort(Comparator.comparingLong(Placed::place));
+        return ordered;
+    }
+
+    /** One register whose ordered operations happen in their order; what is not ordered comes anywhere in between. */
+    static final class OrderedRegister implements Sequential<OrderedRegister.State, OrderedRegister.Input, Reply> {
+        private static final long UNORDERED = 0;
+
+        private final Register register = new Register();
+
+        /** @param count ordered operations so far */
+        record State(long count, String value) {}
+
+        /** @param number among the register's ordered operations, from 1 */
+        record Input(long number, ByteString payload) {
+            static Input unordered(ByteString payload) {
+                return new Input(UNORDERED, payload);
+            }
+        }
+
+        @Override
+        public State initial() {
+            return new State(0, register.initial());
+        }
+
+        @Override
+        public Optional<State> step(State state, Input input, Optional<Reply> output) {
+            if (input.number() == UNORDERED) {
+                return register.step(state.value(), input.payload(), output).map(same -> state);
+            }
+            return input.number() == state.count() + 1
+                    ? register.step(state.value(), input.payload(), output)
+                            .map(after -> new State(input.number(), after))
+                    : Optional.empty();
+        }
+    }
+
+    /** One register as it is when one operation follows the other. */
+    static final class Register implements Sequential<String, ByteString, Reply> {
+        /** The value of a register that nobody has written. */
+        static final String UNSET = "unset";
+
+        record Step(String value, String answer) {}
+
+        /** @param words the operation, such as {@code swap k1 3 4} */
+        static Step step(String value, List<String> words) {
+            return switch (words.get(0)) {
+                case "read" -> new Step(value, value);
+                case "write" -> new Step(words.get(2), "ok");
+                default -> value.equals(words.get(2)) ? new Step(words.get(3), "ok") : new Step(value, "no");
+            };
+        }
+
+        /** Whether it asks a register for something. */
+        static boolean isReadable(RequestedOperation operation) {
+            return operation.service() == Text.TAG
+                    && Text.words(operation.payload()).size() >= 2;
+        }
+
+        static String key(ByteString payload) {
+            return Text.words(payload).get(1);
+        }
+
+        @Override
+        public String initial() {
+            return UNSET;
+        }
+
+        @Override
+        public Optional<String> step(String value, ByteString input, Optional<Reply> output) {
+            Step step = step(value, Text.words(input));
+            return output.isEmpty() || output.get().equals(Reply.done(step.answer()))
+                    ? Optional.of(step.value())
+                    : Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package org.kingcobra.sim.internal.workload;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.workload.LinearRegisters.Register;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+
+/** A few registers that are read, in order and outside it, written and compared-and-set; its history is judged by the search for a linear order. */
+public final class RegisterWorkload implements Workload {
+    private final Size size;
+
+    public RegisterWorkload() {
+        this(Size.USUAL);
+    }
+
+    private RegisterWorkload(Size size) {
+        this.size = size;
+    }
+
+    @Override
+    public String name() {
+        return "register";
+    }
+
+    @Override
+    public Size size() {
+        return size;
+    }
+
+    @Override
+    public int lots() {
+        return 4;
+    }
+
+    /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
+    @Override
+    public boolean expects(Throwable thrown) {
+        return thrown instanceof IndexOutOfBoundsException;
+    }
+
+    @Override
+    public Workload sized(Size other) {
+        return new RegisterWorkload(other);
+    }
+
+    @Override
+    public Session begin(Setting setting) {
+        return new Session() {
+            @Override
+            public List<Mount> mounts() {
+                return List.of(new Mount(Text.TAG, "register", RegisterService::new));
+            }
+
+            @Override
+            public Actor actor(int client, RandomStream random) {
+                return new RegisterActor(size, random);
+            }
+
+            @Override
+            public Model model() {
+                TreeMap<String, String> values = new TreeMap<>();
+                return (service, command) -> {
+                    List<String> words = Text.words(command);
+                    if (words.size() < 2) { // the service throws where it is asked for nothing
+                        return Optional.of(ServiceFailure.reply(new IndexOutOfBoundsException(), true));
+                    }
+                    Register.Step step = Register.step(values.getOrDefault(words.get(1), Register.UNSET), words);
+                    values.put(words.get(1), step.value());
+                    return Optional.of(Reply.done(step.answer()));
+                };
+            }
+
+            @Override
+            public List<Check> invariants(Violations findings, Order order) {
+                return List.of(new LinearRegisters(findings, order));
+            }
+        };
+    }
+
+    /** Asks registers, half of the time outside the order. */
+    static final class RegisterActor implements Actor {
+        private static final int KEYS = 4;
+        private static final int VALUES = 6;
+
+        private final Size size;
+        private final RandomStream random;
+        private int asked;
+
+        RegisterActor(Size size, RandomStream random) {
+            this.size = size;
+            this.random = random;
+        }
+
+        @Override
+        public Optional<RequestedOperation> question() {
+            if (isDone() || random.below(2) == 0) {
+                return Optional.empty();
+            }
+            asked++;
+            return Optional.of(Text.operation("read " + key()));
+        }
+
+        @Override
+        public List<RequestedOperation> next() {
+            List<RequestedOperation> envelope = new ArrayList<>();
+            int count = isDone() ? 0 : 1 + random.below(Math.min(size.together(), size.operations() - asked));
+            while (envelope.size() < count) {
+                asked++;
+                envelope.add(Text.operation(words()));
+            }
+            return envelope;
+        }
+
+        private String words() {
+            String key = key();
+            return switch (random.below(4)) {
+                case 0, 1 -> "write " + key + " " + random.below(VALUES);
+                case 2 -> "swap " + key + " " + random.below(VALUES) + " " + random.below(VALUES);
+                default -> "read " + key;
+            };
+        }
+
+        private String key() {
+            return "k" + random.below(KEYS);
+        }
+
+        @Override
+        public void answered(List<Reply> replies) {
+            // it would ask for the same whatever the answer
+        }
+
+        @Override
+        public boolean isDone() {
+            return asked == size.operations();
+        }
+    }
+
+    /** The registers. It throws where it is asked for nothing, as a careless service does. */
+    static final class RegisterService implements Service {
+        private final ReplicatedMap<String, String> values;
+
+        RegisterService(StateSpace space) {
+            values = space.map("values", Codec.STRING, Codec.STRING);
+        }
+
+        @Override
+        public Reply read(ByteString query) {
+            List<String> words = Text.words(query);
+            return words.get(0).equals("read")
+                    ? Reply.done(value(words.get(1)))
+                    : Reply.refused(CoreStatus.NOT_READABLE, "expected read and a key");
+        }
+
+        @Override
+        public Reply apply(Ordered command, Context context) {
+            List<String> words = Text.words(command);
+            String key = words.get(1);
+            return switch (words.get(0)) {
+                case "read" -> Reply.done(value(key));
+                case "write" -> {
+                    values.put(key, words.get(2));
+                    yield Reply.done("ok");
+                }
+                default -> {
+                    boolean isAsExpected = value(key).equals(words.get(2));
+                    if (isAsExpected) {
+                        values.put(key, words.get(3));
+                    }
+                    yield Reply.done(isAsExpected ? "ok" : "no");
+                }
+            };
+        }
+
+        private String value(String key) {
+            return values.get(key).orElse(Register.UNSET);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package org.kingcobra.sim.report;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.scenario.Scenario;
+
+/**
+ * What a run came to.
+ *
+ * @param violations the earliest first; at equal times, those with details first
+ * @param trace equal for equal scenarios, on every machine
+ * @param faults how many of each kind have begun
+ * @param behaviours how often each took effect
+ */
+public record SimReport(
+        Scenario scenario,
+        List<Violation> violations,
+        Digest trace,
+        Marks marks,
+        SortedMap<FaultKind, Long> faults,
+        SortedMap<Behaviour, Long> behaviours,
+        long virtualMicros,
+        long events) {
+    public SimReport {
+        violations = ImmutableList.sortedCopyOf(
+                Comparator.comparingLong(Violation::atMicros)
+                        .thenComparing(found -> found.details().isEmpty()),
+                violations);
+        faults = ImmutableSortedMap.copyOfSorted(faults);
+        behaviours = ImmutableSortedMap.copyOfSorted(behaviours);
+    }
+
+    /** The same, with one violation more. */
+    public SimReport with(Violation found) {
+        List<Violation> all =
+                ImmutableList.<Violation>builder().addAll(violations).add(found).build();
+        return new SimReport(scenario, all, trace, marks, faults, behaviours, virtualMicros, events);
+    }
+
+    public boolean isClean() {
+        return violations.isEmpty();
+    }
+
+    /** How often each {@link Mark} was reached. One thread. */
+    public static final class Marks {
+        private final EnumMap<Mark, Long> counts = new EnumMap<>(Mark.class);
+
+        public void reach(Mark mark) {
+            reach(mark, 1);
+        }
+
+        /** So many times; not at all if that is 0. */
+        public void reach(Mark mark, long times) {
+            if (times > 0) {
+                counts.merge(mark, times, Math::addExact);
+            }
+        }
+
+        public void addAll(Marks others) {
+            others.counts.forEach(this::reach);
+        }
+
+        public boolean has(Mark mark) {
+            return counts.containsKey(mark);
+        }
+
+        public long count(Mark mark) {
+            return counts.getOrDefault(mark, 0L);
+        }
+
+        /** Those that were reached. */
+        public Map<Mark, Long> counts() {
+            return new EnumMap<>(counts);
+        }
+
+        @Override
+        public String toString() {
+            return counts.toString();
+        }
+    }
+}

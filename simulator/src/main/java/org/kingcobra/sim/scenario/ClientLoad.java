@@ -1,0 +1,96 @@
+package org.kingcobra.sim.scenario;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.sim.internal.group.SimClient;
+import org.kingcobra.sim.workload.Size;
+
+/**
+ * What clients ask for.
+ *
+ * @param operationsPerEnvelope the most of one client's operations that one signature covers
+ * @param thinkMicros mean of how long a client waits from an answer to the next envelope
+ * @param instances how many instances of each client run side by side under its key. If there are several, they restart at times
+ */
+public record ClientLoad(
+        int clients, int operationsPerClient, int operationsPerEnvelope, long thinkMicros, int instances) {
+    private static final int INSTANCES_MAX = 16;
+    private static final int CLIENTS_MAX = 100;
+    private static final int OPERATIONS_MAX = 1_000_000;
+    private static final int OPERATIONS_PER_ENVELOPE_MAX = 1_000;
+    private static final long THINK_MAX_MICROS = 3_600_000_000L;
+
+    public ClientLoad {
+        checkArgument(clients >= 0 && clients <= CLIENTS_MAX, "expected 0 to %s clients, got %s", CLIENTS_MAX, clients);
+        checkArgument(
+                operationsPerClient >= 0 && operationsPerClient <= OPERATIONS_MAX,
+                "expected 0 to %s operations per client, got %s",
+                OPERATIONS_MAX,
+                operationsPerClient);
+        checkArgument(
+                operationsPerEnvelope >= 1 && operationsPerEnvelope <= OPERATIONS_PER_ENVELOPE_MAX,
+                "expected 1 to %s operations per envelope, got %s",
+                OPERATIONS_PER_ENVELOPE_MAX,
+                operationsPerEnvelope);
+        checkArgument(
+                thinkMicros >= 0 && thinkMicros <= THINK_MAX_MICROS,
+                "expected 0 to %s us to think, got %s",
+                THINK_MAX_MICROS,
+                thinkMicros);
+        checkArgument(
+                instances >= 1 && instances <= INSTANCES_MAX,
+                "expected 1 to %s instances, got %s",
+                INSTANCES_MAX,
+                instances);
+    }
+
+    /** A load with one instance of each client. */
+    public ClientLoad(int clients, int operationsPerClient, int operationsPerEnvelope, long thinkMicros) {
+        this(clients, operationsPerClient, operationsPerEnvelope, thinkMicros, 1);
+    }
+
+    public ClientLoad withInstances(int perClient) {
+        return new ClientLoad(clients, operationsPerClient, operationsPerEnvelope, thinkMicros, perClient);
+    }
+
+    /** As a workload counts it. */
+    Size size() {
+        return new Size(clients, operationsPerClient, operationsPerEnvelope);
+    }
+
+    public ClientLoad withClients(int other) {
+        return new ClientLoad(other, operationsPerClient, operationsPerEnvelope, thinkMicros, instances);
+    }
+
+    public ClientLoad withOperations(int perClient) {
+        return new ClientLoad(clients, perClient, operationsPerEnvelope, thinkMicros, instances);
+    }
+
+    /**
+     * How fast a {@link SimClient} is.
+     *
+     * @param thinkMeanMicros from one envelope to the next, on average
+     * @param retryMicros how long it waits before it sends again; doubles each time
+     * @param retryMaxMicros and goes no further
+     * @param envelopesInFlight that it awaits at a time
+     * @param instances that send its envelopes
+     */
+    record ClientPace(
+            long thinkMeanMicros, long retryMicros, long retryMaxMicros, int envelopesInFlight, int instances) {
+        ClientPace withInstances(int other) {
+            return new ClientPace(thinkMeanMicros, retryMicros, retryMaxMicros, envelopesInFlight, other);
+        }
+
+        /** How long it waits for the answers to a fast read before it asks again. */
+        long readMicros() {
+            return retryMicros / 8;
+        }
+
+        /** Patient enough for a leader to be replaced before it sends again. */
+        static ClientPace of(long thinkMeanMicros, OrderSettings settings) {
+            long retryMicros = 2 * settings.leaderTimeoutMicros();
+            return new ClientPace(thinkMeanMicros, retryMicros, 8 * retryMicros, 2, 1);
+        }
+    }
+}

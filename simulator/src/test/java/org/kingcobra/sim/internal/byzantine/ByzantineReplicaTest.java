@@ -1,0 +1,87 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.group.TestCluster;
+import org.kingcobra.sim.random.RandomStream;
+
+/** Several behaviours at once, begun and ended at any time, in as many seats as may be faulty, while links are cut and mended. */
+class ByzantineReplicaTest {
+    private static final int SEEDS = 30;
+    private static final long SOON_MICROS = 3_000_000;
+    private static final int[] SIZES = {4, 4, 5, 6, 7, 10};
+
+    @Test
+    void anyBehavioursOfAnyFSeatsAreSurvived() {
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            survives(seed);
+        }
+    }
+
+    @Test
+    void aRunWithFaultyReplicasIsAFunctionOfItsSeed() {
+        assertEquals(run(3).traceHash(), run(3).traceHash());
+    }
+
+    private static void survives(int seed) {
+        try {
+            run(seed).holds();
+        } catch (AssertionError e) {
+            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static TestCluster run(int seed) {
+        RandomStream random = RandomStream.named(seed, "liars");
+        int replicas = SIZES[random.below(SIZES.length)];
+        TestCluster stage = new TestCluster(seed, TestCluster.Size.of(replicas), settings(random));
+        if (random.below(2) == 0) {
+            stage.rough();
+        }
+        int first = random.below(replicas);
+        for (int faulty = 0; faulty < new GroupSize(replicas).f(); faulty++) {
+            int replicaId = (first + faulty) % replicas;
+            for (int misbehaviour = random.below(4); misbehaviour >= 0; misbehaviour--) {
+                long from = random.below(3) == 0 ? random.exponential(SOON_MICROS / 10) : 0;
+                long to = random.below(3) == 0 ? from + random.exponential(SOON_MICROS) : TestCluster.FOREVER_MICROS;
+                stage.misbehavesBetween(replicaId, random.pick(Behaviour.class), from, to);
+            }
+        }
+        cut(stage, replicas, random);
+        return stage.run().settle();
+    }
+
+    private static OrderSettings settings(RandomStream random) {
+        int window = 1 + random.below(8);
+        int interval = window + random.below(8);
+        int batch = 1 + random.below(16);
+        return OrderSettings.DEFAULT
+                .withWindow(window, interval)
+                .withDeferralBytesMax(0)
+                .withBatchesUpTo(batch, 1 << 20)
+                .withPendingEnvelopesMax(1_024)
+                .withTimersMicros(200_000, 50_000, 500_000);
+    }
+
+    private static void cut(TestCluster stage, int replicas, RandomStream random) {
+        long at = 0;
+        for (int cuts = random.below(4); cuts > 0; cuts--) {
+            long from = at + random.exponential(50_000);
+            long to = from + random.exponential(400_000);
+            int side = random.below(1 << replicas);
+            boolean isOneWay = random.below(3) == 0;
+            stage.reach(
+                    from,
+                    to,
+                    (sender, receiver) -> sender >= replicas
+                            || receiver >= replicas
+                            || (side >> sender & 1) == (side >> receiver & 1)
+                            || (isOneWay && (side >> sender & 1) == 1));
+            at = to;
+        }
+    }
+}

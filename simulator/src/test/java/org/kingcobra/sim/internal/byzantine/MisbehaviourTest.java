@@ -1,0 +1,270 @@
+package org.kingcobra.sim.internal.byzantine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.internal.wire.StopDataBodyProto;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.internal.byzantine.LeaderChangeFaults.FalseStopData;
+import org.kingcobra.sim.internal.byzantine.LeaderChangeFaults.FalseSync;
+import org.kingcobra.sim.internal.byzantine.LeaderChangeFaults.OldLocks;
+import org.kingcobra.sim.internal.byzantine.ProposalFaults.Hoarding;
+import org.kingcobra.sim.internal.byzantine.ProposalFaults.Recantation;
+import org.kingcobra.sim.internal.byzantine.TransferFaults.InventedState;
+import org.kingcobra.sim.internal.kernel.ReplicaSet;
+
+/** Each behaviour takes effect; otherwise surviving it would prove nothing. */
+class MisbehaviourTest {
+    private static final int DRAWS = 60;
+    private static final Slot REGENCY = new Slot(0, 4, 0);
+    private static final Digest OLD = Digest.of(ByteString.copyFromUtf8("old"));
+    private static final Digest NEW = Digest.of(ByteString.copyFromUtf8("new"));
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 7, 31, 32, 100})
+    void whoDeceivesSomeDeceivesNeitherAllNorNobodyNorItself(int replicas) {
+        for (int seed = 0; seed < DRAWS; seed++) {
+            ReplicaSet some = new BehaviourContext(new Alone(seed, replicas)).somePeers();
+            assertTrue(some.size() > 0 && some.size() < replicas - 1, some::toString);
+            assertFalse(some.has(Alone.FAULTY), some::toString);
+            for (int replicaId = replicas; replicaId < ReplicaSet.SEATS_MAX; replicaId++) {
+                assertFalse(some.has(replicaId), some::toString);
+            }
+        }
+    }
+
+    @Test
+    void anInventedStateIsWholeAndLacksNothingButACertificateForIt() {
+        Set<Boolean> shown = new HashSet<>();
+        for (int seed = 0; seed < DRAWS; seed++) {
+            Alone place = new Alone(seed, 4);
+            place.state =
+                    Optional.of(new StateImage(ByteString.EMPTY, List.of(Page.of(ByteString.copyFromUtf8("page")))));
+            Certificate signed = place.certificate(SignedKind.CHECKPOINT, new Slot(0, 0, 8), NEW);
+            InventedState misbehaviour = new InventedState(new BehaviourContext(place));
+            Certificate claimed = claimed(misbehaviour, signed);
+            assertEquals(claimed, claimed(misbehaviour, signed), "the same to everybody");
+            long sequence = claimed.sequence();
+            misbehaviour.heard(1, new TransferMessage.AskManifest(sequence));
+            Manifest manifest = ((TransferMessage.FoundManifest) place.sent.get(0)).manifest();
+            misbehaviour.heard(1, new TransferMessage.AskChunk(sequence, 0));
+            ByteString piece = ((TransferMessage.FoundChunk) place.sent.get(1)).bytes();
+            assertEquals(manifest.digests(), List.of(Digest.of(piece)));
+            boolean isTrue = claimed.isValid(place.membership(), SignedKind.CHECKPOINT);
+            assertFalse(isTrue && claimed.digest().equals(manifest.digest()));
+            shown.add(isTrue);
+            assertEquals(
+                    List.of(),
+                    misbehaviour.insteadOfTransfer(1, new TransferMessage.FoundManifest(sequence, manifest)),
+                    "answered twice");
+        }
+        assertEquals(Set.of(true, false), shown, "certificates that are true, and such that are not");
+    }
+
+    private static Certificate claimed(InventedState misbehaviour, Certificate signed) {
+        List<TransferMessage> said =
+                misbehaviour.insteadOfTransfer(2, new TransferMessage.NewestCheckpoint(Optional.of(signed)));
+        return ((TransferMessage.NewestCheckpoint) said.get(0)).certificate().orElseThrow();
+    }
+
+    @Test
+    void theFirstLockOfASequenceIsRememberedWhateverLaterRegenciesMakeOfIt() {
+        Alone place = new Alone(1, 4);
+        OldLocks locks = new OldLocks(new BehaviourContext(place));
+        locks.heard(write(place, 1, 0, OLD));
+        assertEquals(List.of(), shown(locks, 0, 0, 9));
+        locks.heard(write(place, 2, 0, OLD)); // with the faulty replica's a quorum
+        for (int replicaId = 1; replicaId < 4; replicaId++) {
+            locks.heard(write(place, replicaId, 1, NEW));
+        }
+        Certificate lock = shown(locks, 0, 0, 9).get(0);
+        assertEquals(OLD, lock.digest());
+        assertTrue(lock.isValid(place.membership(), SignedKind.WRITE));
+        assertEquals(List.of(), shown(locks, 5, 0, 9), "below the checkpoint");
+        assertEquals(List.of(), shown(locks, 0, 1, 9), "another membership");
+        assertEquals(List.of(), shown(locks, 0, 0, 0), "too new");
+        assertTrue(locks.isAnother(new Slot(0, 1, 5), NEW));
+        assertFalse(locks.isAnother(new Slot(0, 1, 5), OLD));
+        assertFalse(locks.isAnother(new Slot(0, 1, 6), NEW));
+    }
+
+    private static List<Certificate> shown(OldLocks locks, long stable, long membership, long end) {
+        StopDataBodyProto.Builder body = StopDataBodyProto.newBuilder();
+        body.getStableBuilder().getSlotBuilder().setSequence(stable);
+        locks.putInto(body, membership, end);
+        return body.getUndecidedList().stream()
+                .flatMap(lock -> MessageCodec.decodeCertificate(lock).stream())
+                .toList();
+    }
+
+    private static Vote write(Alone place, int replicaId, long regency, Digest value) {
+        return place.vote(replicaId, SignedKind.WRITE, new Slot(0, regency, 5), value);
+    }
+
+    /** With its own vote it has a quorum, and nobody else does. */
+    @Test
+    void aHoarderHidesItsLockFromTheNextLeaderAndShowsItToTheOneAfter() throws InvalidProtocolBufferException {
+        Alone place = new Alone(1, 4);
+        Hoarding misbehaviour = new Hoarding(new BehaviourContext(place));
+        Batch batch = Batch.of(List.of(ByteString.copyFromUtf8("one"), ByteString.copyFromUtf8("two")));
+        Slot slot = new Slot(0, 0, 5);
+        Message.Propose honest =
+                new Message.Propose(place.vote(Alone.FAULTY, SignedKind.PROPOSE, slot, batch.digest()), batch);
+        Message.Propose told = (Message.Propose) misbehaviour.instead(1, honest).get(0);
+        assertEquals(List.of(told), misbehaviour.instead(2, honest));
+        assertEquals(List.of(), misbehaviour.instead(3, honest));
+        Digest value = told.vote().digest();
+        Message.VoteMessage own = new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.WRITE, slot, value));
+        assertEquals(List.of(), misbehaviour.instead(1, own));
+        misbehaviour.heard(1, new Message.VoteMessage(write(place, 1, 0, value)));
+        misbehaviour.heard(2, new Message.VoteMessage(write(place, 2, 0, value)));
+        assertEquals(List.of(), locksShown(place, misbehaviour, 1));
+        assertEquals(List.of(value.bytes()), locksShown(place, misbehaviour, 2));
+        Slot next = new Slot(0, 1, 5);
+        Message.VoteMessage helpful = new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.ACCEPT, next, NEW));
+        assertEquals(List.of(), misbehaviour.instead(1, helpful), "it would be decided");
+        Message.VoteMessage harmless =
+                new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
+        assertEquals(List.of(harmless), misbehaviour.instead(1, harmless));
+    }
+
+    private static List<ByteString> locksShown(Alone place, Misbehaviour misbehaviour, long regency)
+            throws InvalidProtocolBufferException {
+        Vote vote =
+                place.vote(Alone.FAULTY, SignedKind.STOP_DATA, new Slot(0, regency, 0), Digest.of(ByteString.EMPTY));
+        Message said = misbehaviour
+                .instead(1, new Message.StopData(new SignedStopData(vote, ByteString.EMPTY)))
+                .get(0);
+        return StopDataBodyProto.parseFrom(((Message.StopData) said).data().body()).getUndecidedList().stream()
+                .map(CertificateProto::getDigest)
+                .toList();
+    }
+
+    /** It may have forgotten the first. */
+    @Test
+    void whoTellsWhereItStandsIsToldSomethingElse() {
+        Alone place = new Alone(1, 4);
+        Recantation misbehaviour = new Recantation(new BehaviourContext(place));
+        Message.Propose first = new Message.Propose(
+                place.vote(Alone.FAULTY, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()), Batch.EMPTY);
+        assertEquals(List.of(first), misbehaviour.instead(1, first));
+        misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 5, 0));
+        assertEquals(List.of(), place.ordering, "it has executed that");
+        misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 4, 0));
+        assertEquals(
+                first.vote().slot(),
+                ((Message.Propose) place.ordering.get(0)).vote().slot());
+    }
+
+    @Test
+    void aFalseStopDataForgetsLocksShowsOldOnesAndClaimsLessOrMore() throws InvalidProtocolBufferException {
+        Alone place = new Alone(1, 4);
+        FalseStopData misbehaviour = new FalseStopData(new BehaviourContext(place));
+        misbehaviour.heard(1, new Message.VoteMessage(write(place, 1, 0, OLD)));
+        misbehaviour.heard(2, new Message.VoteMessage(write(place, 2, 0, OLD)));
+        SignedStopData honest = stopData(place, Alone.FAULTY);
+        TreeSet<String> told = new TreeSet<>();
+        for (int i = 0; i < DRAWS; i++) {
+            SignedStopData said = ((Message.StopData) misbehaviour
+                            .instead(1, new Message.StopData(honest))
+                            .get(0))
+                    .data();
+            assertEquals(Digest.of(said.body()), said.vote().digest());
+            assertTrue(place.membership().verifies(said.vote()));
+            StopDataBodyProto body = StopDataBodyProto.parseFrom(said.body());
+            told.add("executed " + body.getExecutedCount());
+            body.getUndecidedList().stream()
+                    .flatMap(lock -> MessageCodec.decodeCertificate(lock).stream())
+                    .forEach(lock -> told.add("lock " + (lock.digest().equals(OLD) ? "old" : "new")));
+            told.add(body.getUndecidedCount() == 0 && body.getExecutedCount() == 1 ? "lock forgotten" : "");
+        }
+        Set<String> wanted = Set.of("executed 0", "executed 1", "executed 2", "lock old", "lock new", "lock forgotten");
+        assertTrue(told.containsAll(wanted), told::toString);
+    }
+
+    /** One sequence executed, the next one locked. */
+    private static SignedStopData stopData(Alone place, int replicaId) {
+        ByteString body = StopDataBodyProto.newBuilder()
+                .addExecuted(MessageCodec.encode(place.certificate(SignedKind.ACCEPT, new Slot(0, 3, 4), NEW)))
+                .addUndecided(MessageCodec.encode(place.certificate(SignedKind.WRITE, new Slot(0, 3, 5), NEW)))
+                .build()
+                .toByteString();
+        return new SignedStopData(place.vote(replicaId, SignedKind.STOP_DATA, REGENCY, Digest.of(body)), body);
+    }
+
+    @Test
+    void aFalseSyncShowsOtherStopDatasAndItsLeaderGoesOnAsIfNothingBoundIt() {
+        Set<String> shown = new TreeSet<>();
+        for (int seed = 0; seed < DRAWS; seed++) {
+            Alone place = new Alone(seed, 4);
+            FalseSync misbehaviour = new FalseSync(new BehaviourContext(place));
+            List<SignedStopData> proofs = List.of(stopData(place, 0), stopData(place, 1), stopData(place, 2));
+            Digest digest = Message.Sync.digest(proofs);
+            Message.Sync honest = new Message.Sync(place.vote(Alone.FAULTY, SignedKind.SYNC, REGENCY, digest), proofs);
+            List<Message> said = misbehaviour.instead(1, honest);
+            Message.Sync sync = (Message.Sync) said.get(0);
+            assertTrue(place.membership().verifies(sync.vote()));
+            shown.add(sync.equals(honest) ? "as it is" : kind(sync)); // a faulty replica's choice may be the truth
+            assertEquals(hidden(said), hidden(misbehaviour.instead(2, honest)), "another proposal to the next");
+            assertBoundButProposedAnew(place, said);
+        }
+        assertTrue(
+                shown.containsAll(Set.of("chosen", "too few", "one for all", "of another regency")), shown::toString);
+    }
+
+    private static String kind(Message.Sync sync) {
+        if (!sync.slot().equals(REGENCY)) {
+            return "of another regency";
+        } else if (sync.proofs().size() < 3) {
+            return "too few";
+        }
+        return new HashSet<>(sync.proofs()).size() == 1 ? "one for all" : "chosen";
+    }
+
+    private static List<Message> hidden(List<Message> said) {
+        List<Message> hidden = new ArrayList<>(said);
+        hidden.removeIf(message -> message instanceof Message.Sync);
+        return hidden;
+    }
+
+    /** In the sequence that was executed last and in the one that was locked. */
+    private static void assertBoundButProposedAnew(Alone place, List<Message> said) {
+        for (long sequence : new long[] {4, 5}) {
+            Slot slot = REGENCY.at(sequence);
+            Vote write = place.vote(Alone.FAULTY, SignedKind.WRITE, slot, Batch.EMPTY.digest());
+            Vote accept = place.vote(Alone.FAULTY, SignedKind.ACCEPT, slot, Batch.EMPTY.digest());
+            Vote propose = place.vote(Alone.FAULTY, SignedKind.PROPOSE, slot, Batch.EMPTY.digest());
+            assertTrue(
+                    said.containsAll(List.of(
+                            new Message.Propose(propose, Batch.EMPTY),
+                            new Message.VoteMessage(write),
+                            new Message.VoteMessage(accept))),
+                    said::toString);
+        }
+    }
+}

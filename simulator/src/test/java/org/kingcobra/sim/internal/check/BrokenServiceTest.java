@@ -1,0 +1,304 @@
+package org.kingcobra.sim.internal.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.StateMachineWorkload;
+
+/** A user's counter that looks at what differs from replica to replica, as a clock or the order of a hash map does. */
+class BrokenServiceTest {
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(2, 8)
+            .withDeferralBytesMax(0)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(256)
+            .withTimersMicros(200_000, 50_000, 500_000);
+
+    @Test
+    void theFirstDivergingCommandOfAServiceThatIsNotDeterministicIsNamedAndNoReplicaConvicted() {
+        SimReport report = run(3);
+        Violation first = report.violations().get(0);
+        assertEquals("I1", first.invariant(), report.violations().toString());
+        assertTrue(first.what().startsWith("command "), first.what());
+        assertTrue(first.what().contains(" of equal batches, operation "), first.what());
+        assertTrue(first.what().contains("is the first to differ: replica "), first.what());
+        assertTrue(
+                first.what()
+                        .endsWith(
+                                "the service is not deterministic or its snapshot is not all of it, and neither replica is to blame"));
+        assertTrue(
+                report.violations().stream()
+                        .noneMatch(violation -> violation.invariant().equals("I10")),
+                report.violations().toString());
+    }
+
+    @Test
+    void longRepliesAreShownFromShortlyBeforeTheirFirstDifference() {
+        String first = run(counter -> new Verbose(counter.incrementAndGet()))
+                .violations()
+                .get(0)
+                .what();
+        assertTrue(
+                first.matches(".* came to '\\.\\.\\.said by \\d', replica \\d to '\\.\\.\\.said by \\d'; .*"), first);
+    }
+
+    @Test
+    void aServiceThatIsDeterministicIsNotSuspected() {
+        assertEquals(List.of(), run(Integer.MAX_VALUE).violations());
+    }
+
+    @Test
+    void statesThatDifferAreToldThoughNoReplyDiffers() {
+        SimReport report = run(counter -> new Secretive(counter.incrementAndGet()));
+        assertFalse(report.isClean());
+        assertTrue(
+                report.violations()
+                        .get(0)
+                        .what()
+                        .endsWith("have different states, although no reply until then differed"),
+                report.violations().toString());
+    }
+
+    @Test
+    void aServiceThatLooksAtAClockOrAtTheOrderOfAHashMapConvictsNobody() {
+        for (Factory factory : List.<Factory>of(unused -> new Timed(), unused -> new Unordered())) {
+            SimReport report = run(factory);
+            Violation first = report.violations().get(0);
+            assertEquals("I1", first.invariant(), report.violations().toString());
+            assertTrue(first.what().startsWith("command 0 of equal batches, operation 1 of client "), first.what());
+            assertFalse(
+                    report.violations().toString().contains("I10"),
+                    report.violations().toString());
+        }
+    }
+
+    @Test
+    void aReplicaThatAServiceHasMadeDivergeIsGivenTheStateOfTheOthers() {
+        int third = 3; // one machine is made first, for the model
+        List<Integer> diverged = new ArrayList<>();
+        SimReport report = run(counter -> new Slip(counter.incrementAndGet() == third), new Observer() {
+            @Override
+            public void diverged(long atMicros, int replicaId, long sequence) {
+                diverged.add(replicaId);
+            }
+        });
+        assertEquals(
+                "I1",
+                report.violations().get(0).invariant(),
+                report.violations().toString());
+        assertTrue(
+                report.violations().get(0).what().startsWith("command "),
+                report.violations().toString());
+        assertEquals(1, diverged.size(), "noticed that they have diverged: " + diverged);
+        assertFalse(report.violations().toString().contains("I9"), "it was not repaired: " + report.violations());
+        assertFalse(
+                report.violations().toString().contains("I10"),
+                report.violations().toString());
+        assertTrue(report.marks().has(Mark.STATE_TRANSFERRED));
+    }
+
+    @Test
+    void aServiceThatThrowsAtWhatHonestClientsAskIsFoundThoughAllReplicasDoSoAlike() {
+        SimReport report = run(counter -> new Throwing());
+        Violation first = report.violations().get(0);
+        assertEquals("I17", first.invariant(), report.violations().toString());
+        assertTrue(
+                first.what()
+                        .matches("state-machine threw java.lang.IllegalStateException: full during operation \\d+ .*"),
+                first.what());
+    }
+
+    @Test
+    void whatAServiceSaysOfASnapshotThatItCannotReadIsTold() {
+        int third = 3;
+        // One of the eight batches before the checkpoint may hold nothing but the accusation.
+        SimReport report = run(counter -> new Forgetful(counter.incrementAndGet() == third));
+        assertTrue(
+                report.violations().toString().contains("IllegalArgumentException: expected a count, got 8"),
+                report.violations().toString());
+    }
+
+    private static SimReport run(int honestUntil) {
+        return run(counter -> new Counter(counter.incrementAndGet(), honestUntil));
+    }
+
+    private interface Factory {
+        StateMachine create(AtomicInteger instances);
+    }
+
+    private static SimReport run(Factory factory) {
+        return run(factory, new Observer() {});
+    }
+
+    private static SimReport run(Factory factory, Observer watcher) {
+        AtomicInteger instances = new AtomicInteger();
+        Scenario scenario = new Scenario(
+                4, 1, "broken", SETTINGS, new ClientLoad(1, 20, 1, 1_000), 100_000, false, new FaultPlan(List.of()));
+        return Simulation.run(
+                scenario,
+                new StateMachineWorkload(
+                        "broken",
+                        Size.USUAL,
+                        () -> factory.create(instances),
+                        (client, number, random) -> ByteString.copyFromUtf8("add")),
+                watcher);
+    }
+
+    /** From some command on, its answers depend on which object of its class it is. */
+    private static class Counter implements StateMachine {
+        private final int instance;
+        private final int divergesAt;
+        private long count;
+
+        Counter(int instance, int divergesAt) {
+            this.instance = instance;
+            this.divergesAt = divergesAt;
+        }
+
+        @Override
+        public Reply apply(Ordered command) {
+            count++;
+            return Reply.done(count + (count >= divergesAt ? " by " + instance : ""));
+        }
+
+        @Override
+        public ByteString snapshot() {
+            return ByteString.copyFromUtf8(Long.toString(count));
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {
+            count = Long.parseLong(snapshot.toStringUtf8());
+        }
+    }
+
+    /** Its answers are right and its state is its own. */
+    private static final class Secretive extends Counter {
+        private final int instance;
+
+        Secretive(int instance) {
+            super(instance, Integer.MAX_VALUE);
+            this.instance = instance;
+        }
+
+        @Override
+        public ByteString snapshot() {
+            return ByteString.copyFromUtf8("instance " + instance);
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {
+            // keeps what it has
+        }
+    }
+
+    /** Its answers differ only where they end. */
+    private static final class Verbose extends Counter {
+        private final int instance;
+
+        Verbose(int instance) {
+            super(instance, Integer.MAX_VALUE);
+            this.instance = instance;
+        }
+
+        @Override
+        public Reply apply(Ordered command) {
+            return Reply.done("so and so many, ".repeat(10) + "said by " + instance);
+        }
+    }
+
+    /** It has looked at the wall. */
+    private static final class Timed extends Counter {
+        Timed() {
+            super(0, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public Reply apply(Ordered command) {
+            return Reply.done(super.apply(command).text() + " at " + System.nanoTime());
+        }
+    }
+
+    /** It answers with the keys of a map in the order in which they happen to be there. */
+    private static final class Unordered extends Counter {
+        private static final int KEYS = 16;
+        private final Map<Object, Integer> map = new HashMap<>();
+
+        Unordered() {
+            super(0, Integer.MAX_VALUE);
+            for (int key = 0; key < KEYS; key++) {
+                map.put(new Object(), key); // hashed by where it is
+            }
+        }
+
+        @Override
+        public Reply apply(Ordered command) {
+            return Reply.done(super.apply(command).text() + " of " + map.values());
+        }
+    }
+
+    /** It has room for three. */
+    private static final class Throwing extends Counter {
+        Throwing() {
+            super(0, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public Reply apply(Ordered command) {
+            if (super.apply(command).text().equals("4")) {
+                throw new IllegalStateException("full");
+            }
+            return Reply.DONE;
+        }
+    }
+
+    /** It writes what it does not read. */
+    private static final class Forgetful extends Slip {
+        Forgetful(boolean slips) {
+            super(slips);
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {
+            throw new IllegalArgumentException("expected a count, got " + snapshot.toStringUtf8());
+        }
+    }
+
+    /** One of its kind counts double, once. */
+    private static class Slip extends Counter {
+        private static final String SLIPS_AFTER = "5";
+        private final boolean slips;
+
+        Slip(boolean slips) {
+            super(0, Integer.MAX_VALUE);
+            this.slips = slips;
+        }
+
+        @Override
+        public Reply apply(Ordered command) {
+            Reply reply = super.apply(command);
+            return slips && reply.text().equals(SLIPS_AFTER) ? super.apply(command) : reply;
+        }
+    }
+}

@@ -1,0 +1,264 @@
+package org.kingcobra.sim.internal.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.sim.check.Check.Ending;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Check.Signed;
+import org.kingcobra.sim.check.Check.Standing;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.Facts.ReplicaView;
+import org.kingcobra.sim.internal.kernel.EventQueue;
+import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
+import org.kingcobra.sim.internal.kernel.SimDisk;
+import org.kingcobra.sim.random.RandomStream;
+
+/** Four hosts of a counter, of which the last misbehaves, and two clients; histories are told to the checks by hand. */
+final class Told {
+    static final int FAULTY = 3;
+    static final Slot SLOT = new Slot(0, FAULTY, 1);
+    static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withDeferralBytesMax(0)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(16)
+            .withTimersMicros(200_000, 50_000, 500_000);
+
+    private final SimKeys keys = new SimKeys(RandomStream.named(1, "keys"));
+    final List<Identity> replicas = IntStream.range(0, 4)
+            .mapToObj(replicaId -> keys.identity("replica " + replicaId))
+            .toList();
+    final Identity alice = keys.identity("alice");
+    final Identity bob = keys.identity("bob");
+    final Genesis genesis = new Genesis(
+            Digest.hasher().digest().bytes(),
+            replicas.stream().map(Identity::id).toList());
+    final Membership membership = new Membership(genesis.groupId(), 0, genesis.replicas(), keys);
+    private final List<BatchExecutor> hosts = new ArrayList<>();
+    final Checks checks = new Checks(
+            new Facts(
+                    genesis.replicas().size(),
+                    SETTINGS,
+                    new ExecutionLimits(1, 1, 8, 1 << 20),
+                    new Seats(),
+                    bytes -> Optional.empty(),
+                    (replica, reply) -> SignedReplies.verifyAnswer(reply, genesis, keys)
+                            .toOptional()
+                            .filter(signed -> signed.replica() == replica)
+                            .isPresent(),
+                    evidence ->
+                            BatchValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys)),
+                    () -> membership),
+            Set.of(1),
+            counted(),
+            (findings, order) -> List.of());
+    final EventQueue queue = new EventQueue();
+    final List<SimDisk> disks = IntStream.range(0, 4)
+            .mapToObj(replicaId -> new SimDisk(queue, RandomStream.named(replicaId, "disk")))
+            .toList();
+    private final List<ReplicatedCell<Long>> hidden = new ArrayList<>();
+    final TreeSet<Integer> amnesiac = new TreeSet<>();
+    /** Of these, those that do not know. */
+    final TreeSet<Integer> deceived = new TreeSet<>();
+
+    boolean keeps = true;
+    boolean judges = true;
+    boolean spent;
+    long nowMicros;
+
+    Told() {
+        EnvelopeCheck check = new EnvelopeCheck(genesis.groupId(), keys);
+        replicas.forEach(replica -> hosts.add(new BatchExecutor(genesis, check, List.of(counter()))));
+    }
+
+    private static Model counted() {
+        int[] count = {0};
+        return (service, command) -> Optional.of(Reply.done(Integer.toString(++count[0])));
+    }
+
+    /** Something that no reply and no head of the chain tells of. */
+    void hide(int replicaId) {
+        hidden.get(replicaId).set(1L);
+    }
+
+    private Mount counter() {
+        return new Mount(1, "counter", space -> {
+            var count = space.cell("count", Codec.LONG, 0L);
+            hidden.add(space.cell("hidden", Codec.LONG, 0L));
+            return (command, context) -> {
+                count.set(count.get() + 1);
+                return Reply.done(count.get().toString());
+            };
+        });
+    }
+
+    BatchExecutor host(int replicaId) {
+        return hosts.get(replicaId);
+    }
+
+    /** An envelope that nobody has been told of. */
+    ByteString secretly(Identity client, long first, int count) {
+        return new EnvelopeSigner(genesis.groupId(), client).sign(first, first, operations(count));
+    }
+
+    private static List<RequestedOperation> operations(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new RequestedOperation(1, ByteString.copyFromUtf8("add")))
+                .toList();
+    }
+
+    ByteString signed(Identity client, long first, int count) {
+        ByteString bytes = secretly(client, first, count);
+        Envelope envelope = new Envelope(
+                bytes, Digest.of(bytes), ClientInstance.sole(client.id()), first, first, operations(count));
+        checks.signed(new Signed(nowMicros, 4, envelope, true));
+        return bytes;
+    }
+
+    /** Executes a batch at a seat and tells of it. */
+    void execute(int replicaId, ByteString... batch) {
+        tell(replicaId, List.of(batch), apply(replicaId, batch));
+    }
+
+    void executeEverywhere(ByteString... batch) {
+        for (int replicaId = 0; replicaId < hosts.size(); replicaId++) {
+            execute(replicaId, batch);
+        }
+    }
+
+    Execution apply(int replicaId, ByteString... batch) {
+        return hosts.get(replicaId).apply(new DecidedBatch(hosts.get(replicaId).sequence() + 1, List.of(batch)));
+    }
+
+    void tell(int replicaId, List<ByteString> batch, Execution execution) {
+        List<ByteString> copied = batch.stream()
+                .map(ByteString::toByteArray)
+                .map(UnsafeByteOperations::unsafeWrap)
+                .toList();
+        checks.executed(new Executed(nowMicros, replicaId, copied, execution, hosts.get(replicaId)));
+    }
+
+    /** What a host would say had it come to other leaves. */
+    static Execution saying(Execution execution, List<ByteString> leaves) {
+        List<Execution.Answer> answers = new ArrayList<>();
+        for (int i = 0; i < leaves.size(); i++) {
+            answers.add(new Execution.Answer(
+                    execution
+                            .leaves()
+                            .get(Math.min(i, execution.leaves().size() - 1))
+                            .client(),
+                    Optional.empty(),
+                    leaves.get(i)));
+        }
+        return new Execution(execution.sequence(), execution.chainHead(), answers, new MerkleTree(leaves));
+    }
+
+    List<Violation> end() {
+        List<Standing> standings = IntStream.range(0, hosts.size())
+                .mapToObj(replicaId -> new Standing(replicaId, Optional.of(hosts.get(replicaId)), true))
+                .toList();
+        checks.ended(new Ending(nowMicros, standings, List.of()));
+        return checks.violations();
+    }
+
+    /** Which invariants were violated. */
+    static Set<String> ids(List<Violation> violations) {
+        TreeSet<String> ids = new TreeSet<>();
+        violations.forEach(violation -> ids.add(violation.invariant()));
+        return ids;
+    }
+
+    /** A faulty replica in the last seat, and one that has forgotten something in the seat before, once that is said. */
+    private final class Seats implements ReplicaView {
+        @Override
+        public boolean isFaulty(int replicaId) {
+            return replicaId == FAULTY || amnesiac.contains(replicaId);
+        }
+
+        @Override
+        public boolean isByzantine(int replicaId) {
+            return replicaId == FAULTY;
+        }
+
+        @Override
+        public boolean isAccountable(int replicaId) {
+            return replicaId != FAULTY && !deceived.contains(replicaId);
+        }
+
+        @Override
+        public Optional<Slot> regency(int replicaId) {
+            return Optional.of(membership.slot(FAULTY, 0)); // the faulty replica leads it
+        }
+
+        @Override
+        public boolean keepsProposal(int replicaId, long sequence) {
+            return sequence > 0 && keeps;
+        }
+
+        @Override
+        public boolean judgesProposal(int replicaId, long sequence) {
+            return judges;
+        }
+
+        @Override
+        public long clockMicros(int replicaId) {
+            return nowMicros;
+        }
+
+        @Override
+        public boolean isSpent(int replicaId, ByteString envelope) {
+            return spent;
+        }
+
+        @Override
+        public SimDisk disk(int replicaId) {
+            return disks.get(replicaId);
+        }
+    }
+
+    /** Ends the run and demands that these were violated, and no others. */
+    void expect(String... invariants) {
+        nowMicros += Completeness.TOLD_WITHIN_MICROS;
+        List<Violation> violations = end();
+        assertEquals(Set.of(invariants), ids(violations), violations.toString());
+    }
+
+    /** In the slot of which the faulty replica leads the regency. */
+    Vote vote(int replicaId, SignedKind kind, String value) {
+        Digest digest = Digest.of(ByteString.copyFromUtf8(value));
+        return membership.sign(replicaId, replicas.get(replicaId), kind, SLOT, digest);
+    }
+}

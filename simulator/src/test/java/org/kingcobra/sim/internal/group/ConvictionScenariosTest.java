@@ -1,0 +1,119 @@
+package org.kingcobra.sim.internal.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.Occasion;
+import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.workload.Workloads;
+
+/** Groups with standbys, in which nobody but the shipped replicas and clients acts on proof. I24 checks whom they replace. */
+@Tag("full")
+class ConvictionScenariosTest {
+    private static final long HEAL_MICROS = 3_000_000;
+    private static final TimeSpan THROUGHOUT = new TimeSpan(0, HEAL_MICROS);
+
+    private static Scenario scenario(int voters, int standbys, long seed, List<Fault> faults) {
+        return new Scenario(
+                voters + standbys,
+                seed,
+                "counter",
+                TestCluster.SETTINGS,
+                new ClientLoad(3, 30, 2, 100_000),
+                HEAL_MICROS,
+                false,
+                new FaultPlan(faults),
+                Scenario.Deployment.PLAIN.withStandbys(standbys));
+    }
+
+    private static SimReport run(Scenario scenario, Observer observer) {
+        assertEquals(scenario, Scenario.parse(scenario.toString()));
+        SimReport report = Simulation.run(scenario, Workloads.named(scenario.workload()), observer);
+        assertEquals(List.of(), report.violations(), scenario::toString);
+        return report;
+    }
+
+    private static SimReport run(Scenario scenario) {
+        return run(scenario, new Observer() {});
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EQUIVOCATOR", "RECANTING", "FORGER", "DOUBLE_VOTER", "FALSE_REPLIES"})
+    void eachProvableBehaviourEndsInAReplacedSeatWhileClientsWork(Behaviour behaviour) {
+        for (int seed = 0; seed < TestCluster.seeds(2); seed++) {
+            Scenario scenario = scenario(4, 1, seed, List.of(new Fault.Byzantine(0, THROUGHOUT, behaviour)));
+            assertTrue(run(scenario).marks().has(Mark.STANDBY_TOOK_OVER), scenario::toString);
+        }
+    }
+
+    @Test
+    void silenceConvictsNobody() {
+        SimReport report = run(scenario(4, 1, 1, List.of(new Fault.Byzantine(0, THROUGHOUT, Behaviour.SILENT))));
+        assertFalse(report.marks().has(Mark.REPLICA_CONVICTED));
+    }
+
+    @Test
+    void theSecondStandbyTakesOverWhileTheFirstIsDown() {
+        Set<Integer> voters = new TreeSet<>();
+        List<Fault> faults = List.of(
+                new Fault.Crash(4, 1, Occasion.AT_ONCE), new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
+        run(scenario(4, 2, 1, faults), new Observer() {
+            @Override
+            public void sent(long atMicros, int from, int to, SimMessage message) {
+                if (message instanceof SimMessage.Ordering sent && sent.message() instanceof Message.VoteMessage) {
+                    voters.add(from);
+                }
+            }
+        });
+        assertEquals(Set.of(0, 1, 2, 3, 5), voters);
+    }
+
+    /** Neither a REJOIN nor the end of a term brings its turn back. */
+    @Test
+    void aConvictedReplicaDoesNotLeadAgainHoweverOftenItRejoins() {
+        List<Fault> faults =
+                new ArrayList<>(List.of(new Fault.Byzantine(0, new TimeSpan(0, 200_000), Behaviour.FORGER)));
+        for (long at = 1_000_000; at < 9_000_000; at += 1_000_000) {
+            faults.add(new Fault.Crash(0, at, Occasion.AT_ONCE));
+            faults.add(new Fault.Restart(0, at + 1_000, DiskOutcome.LOST_DIRECTORY));
+        }
+        TreeSet<Long> memberships = new TreeSet<>();
+        Set<Integer> leaders = new TreeSet<>();
+        run(scenario(4, 0, 1, faults).healingAt(9_000_000).with(new ClientLoad(3, 150, 1, 60_000)), new Observer() {
+            @Override
+            public void sent(long atMicros, int from, int to, SimMessage message) {
+                if (message instanceof SimMessage.Ordering sent && sent.message() instanceof Message.Propose proposal) {
+                    Slot slot = proposal.vote().slot();
+                    if (slot.membership() > 0) {
+                        memberships.add(slot.membership());
+                        leaders.add(from);
+                    }
+                }
+            }
+        });
+        assertTrue(memberships.size() > 4, memberships::toString);
+        assertEquals(Set.of(1, 2, 3), leaders);
+    }
+}

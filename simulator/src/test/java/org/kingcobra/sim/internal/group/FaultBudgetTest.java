@@ -1,0 +1,62 @@
+package org.kingcobra.sim.internal.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Digest;
+
+class FaultBudgetTest {
+    private static final Digest FIRST = Digest.ZERO;
+    private static final Digest SECOND = Digest.hasher().add(2).digest();
+    private static final Digest THIRD = Digest.hasher().add(3).digest();
+
+    private final TreeMap<Integer, Digest> seated = new TreeMap<>();
+    private final FaultBudget faulty = new FaultBudget(replicaId -> Optional.ofNullable(seated.get(replicaId)));
+
+    @Test
+    void aByzantineSeatStaysFaulty() {
+        faulty.setByzantine(1);
+        seated.put(1, SECOND);
+        assertTrue(faulty.contains(1) && faulty.isByzantine(1));
+        assertEquals(1, faulty.count(4));
+    }
+
+    @Test
+    void anAmnesiacCountsUntilAnotherIncarnationIsSeated() {
+        faulty.forgets(1, FIRST);
+        assertTrue(faulty.contains(1));
+        seated.put(1, FIRST); // it has not noticed
+        assertTrue(faulty.contains(1));
+        seated.put(1, SECOND);
+        assertFalse(faulty.contains(1));
+        seated.remove(1);
+        assertFalse(faulty.contains(1), "mended is mended");
+    }
+
+    @Test
+    void aLaterIncarnationThatForgetsIsNoBetterThanTheFirst() {
+        seated.put(1, SECOND);
+        faulty.forgets(1, SECOND);
+        assertTrue(faulty.contains(1));
+        assertFalse(faulty.isByzantine(1));
+        seated.put(1, THIRD);
+        assertEquals(0, faulty.count(4));
+    }
+
+    /** The second has noticed that the first forgot, and was not on its disk yet when it crashed: the first is there again. */
+    @Test
+    void anIncarnationThatForgotIsNoBetterOnceTheNextOneIsForgotten() {
+        faulty.forgets(1, FIRST);
+        faulty.isDeceived(1);
+        faulty.forgets(1, SECOND);
+        seated.put(1, FIRST);
+        assertTrue(faulty.contains(1));
+        assertFalse(faulty.isAccountable(1));
+        seated.put(1, THIRD);
+        assertTrue(faulty.isAccountable(1));
+    }
+}

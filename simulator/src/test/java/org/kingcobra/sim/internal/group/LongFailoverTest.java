@@ -1,0 +1,12 @@
+package org.kingcobra.sim.internal.group;
+
+import org.junit.jupiter.api.Tag;
+
+/** The pauses in docs/failover.md are those of this many seeds. */
+@Tag("nightly")
+class LongFailoverTest extends FailoverTest {
+    @Override
+    int seeds() {
+        return 30;
+    }
+}

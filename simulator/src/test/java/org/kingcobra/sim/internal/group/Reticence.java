@@ -1,0 +1,23 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.function.Predicate;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.kernel.SimNetwork;
+
+/** A replica that is honest but for what it does not tell one other. */
+record Reticence(SimGroup group, int replicaId, int peer, Predicate<Message> what)
+        implements SimNetwork.Tap<SimMessage> {
+    @Override
+    public void receive(int from, SimMessage message) {
+        group.network().handTo(from, replicaId, message);
+    }
+
+    @Override
+    public void send(int to, SimMessage message) {
+        boolean isKept = to == peer && message instanceof SimMessage.Ordering ordering && what.test(ordering.message());
+        if (!isKept) {
+            group.network().transmit(replicaId, to, message);
+        }
+    }
+}

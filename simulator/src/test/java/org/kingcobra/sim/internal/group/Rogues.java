@@ -1,0 +1,97 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.check.Check.Signed;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+
+/** A client that sends what no client of the group would, under keys of its own or under none. */
+public final class Rogues {
+    private final SimGroup group;
+    private final NumberedOperations requested;
+    private final TreeMap<Integer, Identity> identities = new TreeMap<>();
+
+    Rogues(SimGroup group, NumberedOperations requested) {
+        this.group = group;
+        this.requested = requested;
+    }
+
+    /** A client's node says to all replicas what only replicas say to each other, or what they say to clients. */
+    public void saysAsAReplica(int client, Message message) {
+        for (int to = 0; to < group.replicaCount(); to++) {
+            group.network().transmit(group.replicaCount() + client, to, new SimMessage.Ordering(message));
+            group.network()
+                    .transmit(
+                            group.replicaCount() + client, to, new SimMessage.Answer(SignedReply.getDefaultInstance()));
+        }
+    }
+
+    /** An envelope, or what is none, from some client's node to one replica. */
+    public void request(int to, ByteString envelope) {
+        group.network().transmit(group.replicaCount(), to, new SimMessage.Request(envelope));
+    }
+
+    /** To all replicas. */
+    public void request(ByteString envelope) {
+        for (int to = 0; to < group.replicaCount(); to++) {
+            request(to, envelope);
+        }
+    }
+
+    /** An operation of a client that is none of the group's, and keeps to no rule. */
+    public ByteString envelope(int rogue, long operation, String words) {
+        return ofClient(
+                rogue,
+                operation,
+                NumberedOperations.SERVICE_TAG,
+                ByteString.copyFromUtf8(NumberedOperations.ROGUE + words));
+    }
+
+    /** Any payload of such a client, for any service. */
+    public ByteString ofClient(int rogue, long operation, int service, ByteString payload) {
+        Identity signer = identities.computeIfAbsent(
+                rogue, number -> group.parties().keys().identity("rogue " + number));
+        return signed(signer, operation, service, payload);
+    }
+
+    /** Something that a replica asks for as a client does. */
+    public ByteString ofReplica(int replicaId, long operation, int service, ByteString payload) {
+        return signed(group.parties().replica(replicaId), operation, service, payload);
+    }
+
+    private ByteString signed(Identity signer, long operation, int service, ByteString payload) {
+        List<RequestedOperation> operations = List.of(new RequestedOperation(service, payload));
+        long floor = Math.max(1, operation);
+        ByteString bytes = new EnvelopeSigner(group.parties().groupId(), signer).sign(operation, floor, operations);
+        Envelope envelope =
+                new Envelope(bytes, Digest.of(bytes), ClientInstance.sole(signer.id()), operation, floor, operations);
+        group.tell(watcher -> watcher.asked(new Signed(group.nowMicros(), group.replicaCount(), envelope, false)));
+        return bytes;
+    }
+
+    /** How often any honest replica has executed a rogue's operation at most: who was given a state has not executed what led to it. */
+    public long granted(String words) {
+        return IntStream.range(0, group.replicaCount())
+                .filter(replicaId -> !group.isByzantine(replicaId))
+                .mapToLong(replicaId -> granted(replicaId, words))
+                .max()
+                .orElse(0);
+    }
+
+    /** How often a replica has executed a rogue's operation. */
+    public long granted(int replicaId, String words) {
+        return requested.executed(replicaId).stream()
+                .filter((NumberedOperations.ROGUE + words)::equals)
+                .count();
+    }
+}

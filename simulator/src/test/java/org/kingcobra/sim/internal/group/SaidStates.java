@@ -1,0 +1,63 @@
+package org.kingcobra.sim.internal.group;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Observer;
+
+/** Which states replicas were given and which they have come to at each checkpoint. */
+public final class SaidStates implements Observer {
+    private final TreeMap<Integer, Long> restores = new TreeMap<>();
+    private final TreeMap<Integer, TreeMap<Long, Digest>> states = new TreeMap<>();
+    private final TreeMap<Integer, Long> stable = new TreeMap<>();
+
+    @Override
+    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
+        restores.merge(replicaId, 1L, Long::sum);
+    }
+
+    @Override
+    public void summarised(long atMicros, int replicaId, long sequence, Digest state) {
+        states.computeIfAbsent(replicaId, unused -> new TreeMap<>()).put(sequence, state);
+    }
+
+    @Override
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        stable.put(replicaId, sequence);
+    }
+
+    long stable(int replicaId) {
+        return stable.getOrDefault(replicaId, 0L);
+    }
+
+    long restores(int replicaId) {
+        return restores.getOrDefault(replicaId, 0L);
+    }
+
+    /** Whether two seats were at the same checkpoint last, in the same state. */
+    public boolean areEqual(int replicaId, int other) {
+        return of(replicaId).lastEntry().equals(of(other).lastEntry());
+    }
+
+    /** At how many checkpoints the states of two seats were different. */
+    public long differences(int replicaId, int other) {
+        return of(replicaId).entrySet().stream()
+                .filter(state -> !state.getValue().equals(of(other).getOrDefault(state.getKey(), state.getValue())))
+                .count();
+    }
+
+    /** Whether the certificate shows a state that some seat has come to, and at another sequence. */
+    public boolean isMisplaced(Certificate shown) {
+        return states.values().stream()
+                .flatMap(known -> known.entrySet().stream())
+                .anyMatch(known -> known.getValue().equals(shown.digest())
+                        && !known.getKey().equals(shown.sequence()));
+    }
+
+    private NavigableMap<Long, Digest> of(int replicaId) {
+        return requireNonNull(states.get(replicaId), "expected a seat that was at a checkpoint");
+    }
+}

@@ -1,0 +1,107 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+
+/** What has arrived of what faulty replicas said to peers, and what came of it: whom others accuse, blame or suspect, and what was ordered. */
+public final class SentByFaulty implements Observer {
+    private record Said(int from, SimMessage message) {}
+
+    private record Suspicion(int replicaId, int suspect, String why) {}
+
+    private final List<Said> said = new ArrayList<>();
+    private final List<Evidence> evidence = new ArrayList<>();
+    private final List<Suspicion> suspicions = new ArrayList<>();
+    private final TreeSet<Integer> blamed = new TreeSet<>();
+    /** By envelope, the first sequence. */
+    private final Map<ByteString, Long> ordered = new HashMap<>(); // never iterated
+
+    @Override
+    public void heardFromFaulty(long atMicros, int replicaId, int from, SimMessage message) {
+        said.add(new Said(from, message));
+    }
+
+    @Override
+    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
+        batch.envelopes().forEach(envelope -> ordered.merge(envelope, batch.sequence(), Math::min));
+    }
+
+    @Override
+    public void blamed(long atMicros, int client, ReplicaFault fault) {
+        blamed.add(fault.replica());
+    }
+
+    @Override
+    public void suspected(long atMicros, int replicaId, int suspect, String why) {
+        suspicions.add(new Suspicion(replicaId, suspect, why));
+    }
+
+    @Override
+    public void reported(long atMicros, int replicaId, Evidence found) {
+        evidence.add(found);
+    }
+
+    public List<Evidence> evidence() {
+        return evidence;
+    }
+
+    Set<Integer> accused() {
+        return evidence.stream().map(Evidence::accused).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whose answers honest clients have found to contradict what others say. */
+    public Set<Integer> blamed() {
+        return blamed;
+    }
+
+    /** How often such a thing has arrived. */
+    public long count(int from, Predicate<Message> what) {
+        return countAll(
+                from, message -> message instanceof SimMessage.Ordering ordering && what.test(ordering.message()));
+    }
+
+    /** How often such a thing about states has arrived. */
+    public long countOfStates(int from, Predicate<TransferMessage> what) {
+        return countAll(
+                from, message -> message instanceof SimMessage.Transfer transfer && what.test(transfer.message()));
+    }
+
+    private long countAll(int from, Predicate<SimMessage> what) {
+        return said.stream()
+                .filter(one -> one.from() == from && what.test(one.message()))
+                .count();
+    }
+
+    /** Whether some replica has executed the batch that it was in, from any sender. */
+    public boolean wasOrdered(ByteString envelope) {
+        return ordered.containsKey(envelope);
+    }
+
+    /** Whether the envelope was ordered at all, and earlier than there. */
+    public boolean wasOrderedBefore(long sequence, ByteString envelope) {
+        return ordered.getOrDefault(envelope, Long.MAX_VALUE) < sequence;
+    }
+
+    /** Whether one replica has said of another that it is faulty, for such a reason. */
+    public boolean isSuspected(int replicaId, int suspect, String why) {
+        return suspicions.stream()
+                .anyMatch(one -> one.replicaId() == replicaId
+                        && one.suspect() == suspect
+                        && one.why().contains(why));
+    }
+}

@@ -1,0 +1,160 @@
+package org.kingcobra.sim.internal.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.sim.check.Check.Signed;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workloads;
+
+/** Clients in simulation, honest and not, and replicas that deceive them. */
+class SimClientTest {
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(200_000, 50_000, 500_000);
+    private static final long HOUR_MICROS = 3_600_000_000L;
+    private static final long MINUTE_MICROS = 60_000_000L;
+    private static final int CLIENTS = 3;
+
+    private final SimGroup group = new SimGroup(
+            3,
+            new SimGroup.Shape(
+                    4,
+                    Workloads.named("counter").sized(new Size(CLIENTS, 40, 4)),
+                    ClientPace.of(5_000, SETTINGS),
+                    SETTINGS));
+    private final RunChecks checks = new RunChecks(group);
+    private final List<Signed> signed = new ArrayList<>();
+    private final List<ReplicaFault> blamed = new ArrayList<>();
+
+    SimClientTest() {
+        group.observe(checks);
+        group.observe(new Observer() {
+            @Override
+            public void asked(Signed event) {
+                signed.add(event);
+            }
+
+            @Override
+            public void blamed(long atMicros, int client, ReplicaFault fault) {
+                blamed.add(fault);
+            }
+        });
+    }
+
+    private void runWell() {
+        assertTrue(group.run(HOUR_MICROS), group.toString());
+        group.settle(group.nowMicros() + MINUTE_MICROS);
+        checks.end();
+        assertEquals(List.of(), group.violations());
+    }
+
+    @Test
+    void operationsShareEnvelopesAndSomeEnvelopesAreUnderWayAtATime() {
+        runWell();
+        int operations = signed.stream()
+                .mapToInt(event -> event.envelope().operations().size())
+                .sum();
+        assertEquals(CLIENTS * 40, operations);
+        assertTrue(signed.size() < operations);
+        assertTrue(signed.stream()
+                .anyMatch(event -> event.envelope().floor() < event.envelope().firstOperation()));
+        assertEquals(List.of(), blamed);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClientFaultKind.class)
+    @Tag("full")
+    void whateverADishonestClientDoesTheOthersGetTheirAnswers(ClientFaultKind how) {
+        SimClient dishonest = group.clients().get(0);
+        dishonest.turnDishonest();
+        dishonest.misbehave(Optional.of(how));
+        group.after(20_000, () -> dishonest.misbehave(Optional.empty()));
+        group.after(40_000, () -> dishonest.misbehave(Optional.of(how)));
+        runWell();
+        assertEquals(List.of(), blamed);
+    }
+
+    @Test
+    void anHonestClientKeepsToTheRules() {
+        SimClient honest = group.clients().get(0);
+        assertThrows(BrokenInvariantError.class, () -> honest.misbehave(Optional.of(ClientFaultKind.GAPS)));
+    }
+
+    @Test
+    void oneReplicaThatSignsWrongAnswersIsNotBelievedAndNamed() {
+        group.setFaulty(3);
+        new ByzantineReplicas(group).misbehave(3, Behaviour.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
+        runWell();
+        assertTrue(blamed.stream().anyMatch(ReplicaFault::isProof));
+        assertTrue(blamed.stream().allMatch(fault -> fault.replica() == 3));
+    }
+
+    @Test
+    void whoMissedAllAnswersIsAnsweredFromMemory() {
+        boolean[] deaf = {true};
+        List<SignedReply> recalled = new ArrayList<>();
+        int client = 4;
+        group.network().setReachability((from, to) -> !(deaf[0] && to == client));
+        group.after(300_000, () -> deaf[0] = false);
+        group.observe(new Observer() {
+            @Override
+            public void sent(long atMicros, int from, int to, SimMessage message) {
+                if (message instanceof SimMessage.Answer answer
+                        && SignedReplies.verify(
+                                        answer.reply(),
+                                        group.parties().genesis(),
+                                        group.parties().keys())
+                                .toOptional()
+                                .isEmpty()) {
+                    recalled.add(answer.reply());
+                }
+            }
+        });
+        runWell();
+        assertTrue(recalled.size() >= 2, "expected f+1 memories, got " + recalled.size());
+        assertEquals(List.of(), blamed);
+    }
+
+    @Test
+    void clientsOfAnOverloadedGroupResendOnBusyAndAreAllAnswered() {
+        ClientPace eager = new ClientPace(10, HOUR_MICROS, HOUR_MICROS, 200, 1);
+        SimGroup crowded = new SimGroup(
+                3,
+                new SimGroup.Shape(
+                        4,
+                        Workloads.named("counter").sized(new Size(1, 200, 1)),
+                        eager,
+                        SETTINGS.withPendingEnvelopesMax(32)));
+        List<SimMessage> messages = new ArrayList<>();
+        crowded.observe(new Observer() {
+            @Override
+            public void sent(long atMicros, int from, int to, SimMessage message) {
+                messages.add(message);
+            }
+        });
+        assertTrue(crowded.run(MINUTE_MICROS), crowded.toString());
+        assertTrue(messages.stream().anyMatch(SimMessage.Refusal.class::isInstance));
+    }
+}

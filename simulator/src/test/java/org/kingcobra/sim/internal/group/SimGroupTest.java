@@ -1,0 +1,171 @@
+package org.kingcobra.sim.internal.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
+import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+import org.kingcobra.sim.workload.Workloads;
+
+/** The ordering protocol under faults of links and crashes, in virtual time. */
+class SimGroupTest {
+    private Optional<RunChecks> checks = Optional.empty();
+
+    /** Two snapshots and the records behind them take less, all that is ever written takes more. */
+    private static final long DISK_BYTES = 60_000;
+
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withDeferralBytesMax(0)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(200_000, 50_000, 500_000);
+    private static final long HOUR_MICROS = 3_600_000_000L;
+    private static final LinkPolicy ROUGH = new LinkPolicy(100, 2_000, 50_000, 20_000, 1_000);
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 5, 6, 7, 10})
+    void aGroupOfAnySizeAnswersItsClients(int replicas) {
+        SimGroup group = group(1, replicas);
+        assertTrue(group.run(HOUR_MICROS));
+        assertEquals(List.of(), violations(group));
+    }
+
+    @Test
+    void equalSeedsGiveEqualRuns() {
+        SimGroup first = group(7, 4);
+        SimGroup second = group(7, 4);
+        first.network().setPolicy(ROUGH);
+        second.network().setPolicy(ROUGH);
+        first.run(HOUR_MICROS);
+        second.run(HOUR_MICROS);
+        assertEquals(first.traceHash(), second.traceHash());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 7})
+    @Tag("full")
+    void lossDuplicationReorderingAndCorruptionDelayButDoNotStop(int replicas) {
+        long corrupted = 0;
+        for (int seed = 0; seed < 20; seed++) {
+            SimGroup group = group(seed, replicas);
+            group.network().setPolicy(ROUGH);
+            assertTrue(group.run(HOUR_MICROS), "seed " + seed + ": " + group);
+            assertEquals(List.of(), violations(group), "seed " + seed);
+            assertTrue(group.network().lost() > 0 && group.network().duplicated() > 0, "seed " + seed);
+            corrupted += group.network().corrupted();
+        }
+        assertTrue(corrupted >= 20, corrupted + " messages of all seeds");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 7})
+    void aCrashedLeaderIsReplacedWheneverItCrashes(int replicas) {
+        for (int seed = 0; seed < TestCluster.seeds(40); seed++) {
+            SimGroup group = group(seed, replicas);
+            group.network().setPolicy(ROUGH);
+            long crashAtMicros = 2_500L * seed;
+            group.after(crashAtMicros, () -> group.replica(0).crash());
+            assertTrue(group.run(HOUR_MICROS), "seed " + seed + ": " + group);
+            assertEquals(List.of(), violations(group), "seed " + seed);
+        }
+    }
+
+    @Test
+    void aReplicaThatWasCutOffForLongCatchesUp() {
+        for (int seed = 0; seed < TestCluster.seeds(20); seed++) {
+            SimGroup group = group(seed, 4);
+            group.network().setReachability((from, to) -> from != 3 && to != 3);
+            assertTrue(group.run(HOUR_MICROS), "seed " + seed + ": " + group);
+            group.network().setReachability((from, to) -> true);
+            group.settle(group.nowMicros() + 60_000_000L);
+            assertEquals(group.replica(0).executed(), group.replica(3).executed(), "seed " + seed);
+            assertEquals(group.replica(0).chainHead(), group.replica(3).chainHead(), "seed " + seed);
+            assertEquals(List.of(), violations(group), "seed " + seed);
+        }
+    }
+
+    @Test
+    void aBugThatATimerBringsOutStopsItsReplicaAndNotTheRun() {
+        SimGroup group = group(1, 4);
+        group.observe(new Observer() {
+            @Override
+            public void held(long atMicros, int replicaId, ResourceUsage usage) {
+                Invariants.check(replicaId != 2, "a slip that shows in seat %s only", replicaId);
+            }
+        });
+        assertTrue(group.run(HOUR_MICROS));
+        List<String> own = violations(group).stream()
+                .filter(found -> found.invariant().equals("I0"))
+                .map(Violation::what)
+                .toList();
+        assertEquals(List.of("own bug: a slip that shows in seat 2 only"), own);
+        assertTrue(group.replica(2).isCrashed());
+    }
+
+    /** As it would in production: what a service is built on knows nothing of the library's own error. */
+    @Test
+    void anErrorOfAServicesOwnStopsItsReplicaAndNotTheRun() {
+        for (Error bug : List.of(new AssertionError("a slip"), new StackOverflowError("a slip"))) {
+            SimGroup group = group(1, 4);
+            group.observe(new Observer() {
+                @Override
+                public void held(long atMicros, int replicaId, ResourceUsage usage) {
+                    if (replicaId == 2) {
+                        throw bug;
+                    }
+                }
+            });
+            assertTrue(group.run(HOUR_MICROS));
+            assertTrue(violations(group).stream().anyMatch(found -> found.what().equals("own bug: " + bug)));
+            assertTrue(group.replica(2).isCrashed());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Durability.class)
+    void aDiskWithRoomForWhatALogNeedsIsEnoughForEver(Durability durability) {
+        for (int seed = 0; seed < TestCluster.seeds(5); seed++) {
+            Workload workload = Workloads.named("counter").sized(new Size(4, 60, 1));
+            SimGroup.Shape shape = new SimGroup.Shape(
+                    4, workload, ClientPace.of(0, SETTINGS), SETTINGS, Deployment.PLAIN.with(durability));
+            SimGroup group = new SimGroup(seed, shape);
+            group.disk(3).setRoom(DISK_BYTES);
+            assertTrue(group.run(HOUR_MICROS));
+            group.settle(group.nowMicros() + 60_000_000L);
+            assertEquals(group.replica(0).executed(), group.replica(3).executed(), group.toString());
+        }
+    }
+
+    private SimGroup group(long seed, int replicas) {
+        Workload workload = Workloads.named("counter").sized(new Size(4, 25, 1));
+        SimGroup group =
+                new SimGroup(seed, new SimGroup.Shape(replicas, workload, ClientPace.of(0, SETTINGS), SETTINGS));
+        RunChecks watching = new RunChecks(group);
+        group.observe(watching);
+        checks = Optional.of(watching);
+        return group;
+    }
+
+    private List<Violation> violations(SimGroup group) {
+        group.settle(group.nowMicros() + 10_000_000L);
+        checks.orElseThrow().end();
+        return group.violations();
+    }
+}

@@ -1,0 +1,109 @@
+package org.kingcobra.sim.internal.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.log.Storage.Outcome;
+
+/** What a replica relies on, of simulated and of real files alike. */
+abstract class StorageContract {
+    private static final String FILE = "log-1";
+    private static final String OTHER = "log-2";
+    private static final ByteString ONE = ByteString.copyFromUtf8("one");
+    private static final ByteString TWO = ByteString.copyFromUtf8("two");
+
+    abstract Storage storage();
+
+    /** Returns when it is confirmed. */
+    abstract void sync();
+
+    /** The process ends, and another finds what it left. */
+    abstract void restart();
+
+    /** All files together may have so many bytes. */
+    abstract void setRoom(long bytes);
+
+    private void append(String file, ByteString bytes) {
+        assertEquals(Outcome.WRITTEN, storage().append(file, bytes));
+    }
+
+    @Test
+    void aFileIsWhatWasAppendedInThisOrder() {
+        assertEquals(Set.of(), storage().files());
+        assertEquals(ByteString.EMPTY, storage().read(FILE));
+        append(FILE, ONE);
+        append(OTHER, ONE);
+        append(FILE, TWO);
+        assertEquals(ONE.concat(TWO), storage().read(FILE));
+        sync();
+        append(FILE, ONE);
+        assertEquals(ONE.concat(TWO).concat(ONE), storage().read(FILE));
+        assertEquals(Set.of(FILE, OTHER), storage().files());
+    }
+
+    @Test
+    void aDeletedFileIsGoneAndBeginsAnew() {
+        append(FILE, ONE);
+        sync();
+        storage().delete(FILE);
+        storage().delete(OTHER);
+        assertEquals(Set.of(), storage().files());
+        append(FILE, TWO);
+        assertEquals(TWO, storage().read(FILE));
+        sync();
+        restart();
+        assertEquals(TWO, storage().read(FILE));
+    }
+
+    @Test
+    void whatWasSyncedIsThereAfterARestart() {
+        append(FILE, ONE);
+        append(OTHER, TWO);
+        sync();
+        storage().delete(OTHER);
+        sync();
+        restart();
+        assertEquals(Set.of(FILE), storage().files());
+        assertEquals(ONE, storage().read(FILE));
+        append(FILE, TWO);
+        assertEquals(ONE.concat(TWO), storage().read(FILE));
+    }
+
+    @Test
+    void anArchiveFileIsReadInPartsAtOnceAndAfterARestartUntilItIsQuarantined() {
+        assertEquals(Outcome.WRITTEN, storage().archive("ab12", ONE.concat(TWO)));
+        assertEquals(ONE, storage().readArchived("ab12", 0, 3));
+        sync();
+        restart();
+
+        assertEquals(TWO, storage().readArchived("ab12", 3, 100));
+        assertEquals(ByteString.EMPTY, storage().readArchived("ab12", 7, 1));
+        assertEquals(Set.of(), storage().files());
+        storage().quarantine("ab12");
+        assertEquals(ByteString.EMPTY, storage().readArchived("ab12", 0, 3));
+    }
+
+    @Test
+    void aHintIsReadAsIfItHadBeenAppended() {
+        append(FILE, ONE);
+        assertEquals(Outcome.WRITTEN, storage().hint(FILE, TWO));
+        assertEquals(ONE.concat(TWO), storage().read(FILE));
+    }
+
+    @Test
+    void whereThereIsNoRoomNothingIsWrittenUntilSomethingIsDeleted() {
+        setRoom(2L * ONE.size());
+        append(FILE, ONE);
+        append(OTHER, ONE);
+        assertEquals(Outcome.NO_SPACE, storage().append(FILE, TWO));
+        assertEquals(Outcome.NO_SPACE, storage().append("log-3", TWO));
+        assertEquals(ONE, storage().read(FILE));
+        assertEquals(Set.of(FILE, OTHER), storage().files());
+        storage().delete(OTHER);
+        append(FILE, TWO);
+        assertEquals(ONE.concat(TWO), storage().read(FILE));
+    }
+}
