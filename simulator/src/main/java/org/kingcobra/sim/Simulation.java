@@ -1,29 +1,16 @@
 package org.kingcobra.sim;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.group.Calm;
-import org.kingcobra.sim.internal.group.FaultInjector;
-import org.kingcobra.sim.internal.group.MarkObserver;
-import org.kingcobra.sim.internal.group.OperatorScript;
-import org.kingcobra.sim.internal.group.RunChecks;
-import org.kingcobra.sim.internal.group.SimGroup;
-import org.kingcobra.sim.internal.group.SimOperator;
-import org.kingcobra.sim.internal.group.SimReplica;
-import org.kingcobra.sim.internal.group.SimUpgrade;
+import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.Swarm;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
-import org.kingcobra.sim.report.SimReport.Marks;
 import org.kingcobra.sim.scenario.ClientLoad;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.scenario.Shrinker;
@@ -35,10 +22,7 @@ import org.kingcobra.sim.workload.Workloads;
  * answers, and all correct replicas converge, within a bound of virtual time. Pure: equal scenarios give equal reports.
  */
 public final class Simulation {
-    /** To what the timeout doubles at most, in leader timeouts (docs/PROTOCOL.md, section 8). */
-    private static final int TIMEOUT_FACTOR_MAX = 64;
-
-    private static final long CONVERGED_EVERY_MICROS = 20_000;
+    
 
     /** While there are faults. */
     private static final int READINGS_WHERE_TIME_IS_NEEDED = 10;
@@ -130,61 +114,12 @@ public final class Simulation {
         return run(scenario, workload, NOBODY);
     }
 
-    /** As {@link #run(Scenario, Workload)}, watched by somebody. */
-    public static SimReport run(Scenario scenario, Workload workload, Observer watcher) {
-        SimGroup group = new SimGroup(
-                scenario.seed(),
-                new SimGroup.Shape(
-                        scenario.replicas(),
-                        workload.sized(scenario.load().size()),
-                        ClientPace.of(scenario.load().thinkMicros(), scenario.settings())
-                                .withInstances(scenario.load().instances()),
-                        scenario.settings(),
-                        scenario.deployment()));
-        RunChecks checks = new RunChecks(group, Calm.period(scenario, workload));
-        group.observe(checks);
-        group.observe(new MarkObserver(group));
-        if (watcher != NOBODY) {
-            group.observe(watcher);
-        }
-        FaultInjector injector = new FaultInjector(group, scenario.beyondBudget());
-        injector.schedule(scenario.plan().faults());
-        SimOperator operator = new SimOperator(group);
-        if (scenario.deployment().spareReplicas() > 0) {
-            group.observe(operator);
-            operator.start(scenario.healAtMicros());
-        }
-        List<OperatorScript> scripts = new ArrayList<>(List.of(operator));
-        Optional<SimUpgrade> upgrade = workload.isUpgraded() ? Optional.of(new SimUpgrade(group)) : Optional.empty();
-        upgrade.ifPresent(script -> {
-            group.observe(script);
-            script.start(scenario.healAtMicros());
-            scripts.add(0, script);
-        });
-        group.start();
-        group.settle(scenario.healAtMicros());
-        injector.heal();
-        group.wantMore();
-        long deadline = deadlineMicros(scenario);
-        group.runOn(deadline);
-        for (OperatorScript script : scripts) {
-            if (group.isDone() && script.awaited().isPresent()) {
-                deadline = finish(group, script, scenario);
-            }
-        }
-        converge(group, deadline);
-        if (group.isDone() && !hasConverged(group)) {
-            group.violate(new Violation("I9", group.nowMicros(), Violation.NOWHERE, 0, standing(group)));
-        }
-        checks.end();
-        upgrade.ifPresent(SimUpgrade::end);
-        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-            if (group.replica(replicaId).hasRejoined()) {
-                group.reach(Mark.MEMBERSHIP_CHANGED);
-            }
-        }
-        return report(scenario, group, injector);
-    }
+/** As {@link #run(Scenario, Workload)}, and passes each event of the run to an observer. */
+public static SimReport run(Scenario scenario, Workload workload, Observer observer) {
+return new SimRun(scenario, workload).run(observer);
+}
+
+    
 
     /**
      * A smaller scenario that violates the same invariant as the report does first.
@@ -200,107 +135,17 @@ public final class Simulation {
                 runs);
     }
 
-    /**
-     * D: until then, after faults have ended, every operation ends, Byzantine seats or not (I9). Where the timeout has doubled as far as
-     * it does, f Byzantine leaders in a row use it up, each once; before them a replica that has just been installed may, and after them a
-     * correct one has as long.
-     */
-    private static long deadlineMicros(Scenario scenario) {
-        long timeouts = scenario.firstSize().f() + 3L;
-        return scenario.healAtMicros()
-                + timeouts * TIMEOUT_FACTOR_MAX * scenario.settings().leaderTimeoutMicros();
-    }
+    
 
-    /** I9 for the authority: each step has as long as a client's operation. Returns the deadline after the last. */
-    private static long finish(SimGroup group, OperatorScript operator, Scenario scenario) {
-        long boundMicros = deadlineMicros(scenario) - scenario.healAtMicros();
-        while (operator.awaited().isPresent()
-                && group.nowMicros() < Math.max(scenario.healAtMicros(), operator.progressMicros()) + boundMicros) {
-            group.settle(group.nowMicros() + CONVERGED_EVERY_MICROS);
-        }
-        operator.awaited()
-                .ifPresent(what -> group.violate(new Violation(
-                        "I9",
-                        group.nowMicros(),
-                        Violation.NOWHERE,
-                        0,
-                        "the authority waits for " + what + ": " + group)));
-        long deadline = group.nowMicros() + boundMicros;
-        group.wantMore();
-        group.runOn(deadline);
-        return deadline;
-    }
+    
 
-    /** Byzantine and removed replicas need not converge. */
-    private static boolean isExcused(SimGroup group, int replicaId) {
-        return group.isByzantine(replicaId)
-                || group.parties()
-                        .membership()
-                        .chain()
-                        .newest()
-                        .holder(replicaId)
-                        .isEmpty();
-    }
+    
 
-    private static void converge(SimGroup group, long deadline) {
-        while (group.isDone() && !hasConverged(group) && group.nowMicros() < deadline) {
-            group.settle(Math.min(deadline, group.nowMicros() + CONVERGED_EVERY_MICROS));
-        }
-    }
 
-    private static String standing(SimGroup group) {
-        List<String> standing = new ArrayList<>();
-        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-            if (isExcused(group, replicaId)) {
-                continue;
-            }
-            SimReplica replica = group.replica(replicaId);
-            standing.add("replica " + replicaId + (replica.takesPart() ? "" : " takes no part,")
-                    + (replica.hasArchive() ? "" : " lacks archive files,") + " has executed " + replica.executed()
-                    + ", head " + replica.chainHead().abbreviated());
-        }
-        return "all are answered, and replicas have not converged: " + String.join("; ", standing);
-    }
 
-    /** Whether all correct replicas take part, have their archive and have executed the same, and all that any of them ever has. */
-    private static boolean hasConverged(SimGroup group) {
-        Optional<SimReplica> first = Optional.empty();
-        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-            SimReplica replica = group.replica(replicaId);
-            if (isExcused(group, replicaId)) {
-                continue;
-            }
-            if (first.isEmpty()) {
-                first = Optional.of(replica);
-            }
-            if (!(replica.takesPart() || replica.isStandingBy())
-                    || !replica.hasArchive()
-                    || replica.executed() < group.highestExecuted()
-                    || !replica.chainHead().equals(first.get().chainHead())) {
-                return false;
-            }
-        }
-        return true;
-    }
 
-    private static SimReport report(Scenario scenario, SimGroup group, FaultInjector injector) {
-        Marks marks = group.marks();
-        marks.reach(Mark.MESSAGE_LOST, group.network().lost());
-        marks.reach(Mark.MESSAGE_DUPLICATED, group.network().duplicated());
-        marks.reach(Mark.MESSAGE_CORRUPTED, group.network().corrupted());
-        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-            marks.reach(Mark.DISK_FAILED, group.disk(replicaId).failures());
-            marks.reach(Mark.DISK_SLOW, group.disk(replicaId).delays());
-            marks.reach(Mark.DISK_FULL, group.disk(replicaId).refusals());
-        }
-        return new SimReport(
-                scenario,
-                group.violations(),
-                group.traceHash(),
-                marks,
-                injector.counts(),
-                injector.behaviours(),
-                group.nowMicros(),
-                group.events());
-    }
+
+    
+
+
 }

@@ -1,6 +1,6 @@
 /**
- * Whole groups in virtual time: the ordering protocol and the host that production runs, on simulated links, disks and clocks.
- * A run is a function of its seed and of what is done to it. Pure; open {@link org.kingcobra.sim.internal.group.SimGroup} first.
+ * Runs whole groups in virtual time: the replicas and clients that production runs, on simulated links, disks and
+ * clocks. A run is a function of its scenario. Start with {@link org.kingcobra.sim.Simulation}.
  */
 @NullMarked
 package org.kingcobra.sim;

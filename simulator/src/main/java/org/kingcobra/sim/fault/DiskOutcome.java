@@ -1,7 +1,5 @@
 package org.kingcobra.sim.fault;
 
-import org.kingcobra.sim.internal.kernel.SimDisk;
-
 /** What a replica that starts again finds on its disk. */
 public enum DiskOutcome {
     /** All that was synced and nothing else. */
@@ -46,15 +44,5 @@ public enum DiskOutcome {
         return memory == Memory.PERHAPS_LESS_THAN_IT_SEEMS;
     }
 
-    /** Does to a disk what this outcome says. */
-    public void applyTo(SimDisk disk) {
-        switch (this) {
-            case SYNCED_PREFIX, FULL -> disk.crash();
-            case KILLED -> disk.keepAll();
-            case TORN -> disk.tear();
-            case ROT -> disk.rot();
-            case LOST_FSYNC -> disk.loseSynced();
-            case LOST_DIRECTORY -> disk.loseAll();
-        }
-    }
+    
 }

@@ -5,7 +5,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 
 /**
  * One thing that goes wrong. Seats are numbered from 0; nodes are the seats and after them the clients. Text form: the kind's

@@ -1,7 +1,6 @@
 package org.kingcobra.sim.fault;
 
 import org.kingcobra.sim.fault.Fault.Cases;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 
 /** The kinds of faults, and how each is read from text. */
 public enum FaultKind {

@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import org.kingcobra.sim.fault.Fault.Cases;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 
 /**
  * One fault's fields as text, one after the other; needs no quoting in a shell. Whatever the text, the answer is a fault or an

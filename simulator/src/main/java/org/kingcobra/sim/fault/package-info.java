@@ -1,6 +1,6 @@
 /**
- * What goes wrong in a simulated group, and when: values with a text form, drawn at random or written by hand, made smaller by
- * {@link org.kingcobra.sim.scenario.Shrinker}. Knows no group and no protocol. Pure; open {@link org.kingcobra.sim.fault.Fault} first.
+ * The faults of a run, as values with a text form. They are drawn at random or written by hand. Start with
+ * {@link org.kingcobra.sim.fault.Fault}.
  */
 @NullMarked
 package org.kingcobra.sim.fault;

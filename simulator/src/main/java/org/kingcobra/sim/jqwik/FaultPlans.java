@@ -20,8 +20,8 @@ import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**

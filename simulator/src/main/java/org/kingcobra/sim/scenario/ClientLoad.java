@@ -2,10 +2,6 @@ package org.kingcobra.sim.scenario;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.sim.internal.group.SimClient;
-import org.kingcobra.sim.workload.Size;
-
 /**
  * What clients ask for.
  *
@@ -54,10 +50,7 @@ public record ClientLoad(
         return new ClientLoad(clients, operationsPerClient, operationsPerEnvelope, thinkMicros, perClient);
     }
 
-    /** As a workload counts it. */
-    Size size() {
-        return new Size(clients, operationsPerClient, operationsPerEnvelope);
-    }
+    
 
     public ClientLoad withClients(int other) {
         return new ClientLoad(other, operationsPerClient, operationsPerEnvelope, thinkMicros, instances);
@@ -67,30 +60,5 @@ public record ClientLoad(
         return new ClientLoad(clients, perClient, operationsPerEnvelope, thinkMicros, instances);
     }
 
-    /**
-     * How fast a {@link SimClient} is.
-     *
-     * @param thinkMeanMicros from one envelope to the next, on average
-     * @param retryMicros how long it waits before it sends again; doubles each time
-     * @param retryMaxMicros and goes no further
-     * @param envelopesInFlight that it awaits at a time
-     * @param instances that send its envelopes
-     */
-    record ClientPace(
-            long thinkMeanMicros, long retryMicros, long retryMaxMicros, int envelopesInFlight, int instances) {
-        ClientPace withInstances(int other) {
-            return new ClientPace(thinkMeanMicros, retryMicros, retryMaxMicros, envelopesInFlight, other);
-        }
-
-        /** How long it waits for the answers to a fast read before it asks again. */
-        long readMicros() {
-            return retryMicros / 8;
-        }
-
-        /** Patient enough for a leader to be replaced before it sends again. */
-        static ClientPace of(long thinkMeanMicros, OrderSettings settings) {
-            long retryMicros = 2 * settings.leaderTimeoutMicros();
-            return new ClientPace(thinkMeanMicros, retryMicros, 8 * retryMicros, 2, 1);
-        }
-    }
+    
 }

@@ -408,12 +408,12 @@ public record Scenario(
             return new Deployment(durability, clockMicros, signsForReal, formats, spareReplicas, standbys, true);
         }
 
-        boolean pollsBoots() {
+        public boolean pollsBoots() {
             return hasEmptyFolders && !reconfigures();
         }
 
         /** Whether the group's members may change. */
-        boolean reconfigures() {
+        public boolean reconfigures() {
             return spareReplicas > 0 || standbys > 0;
         }
 
@@ -422,7 +422,7 @@ public record Scenario(
         }
 
         /** Whether a crash costs a replica its votes. */
-        boolean forgets() {
+        public boolean forgets() {
             return durability != Durability.DURABLE;
         }
     }

@@ -1,6 +1,6 @@
 /**
- * What simulated clients ask for, and what they must be told: services with clients and models of their own. Knows
- * {@code org.kingcobra.bft}, the kernel and the checks. Pure; open {@link org.kingcobra.sim.workload.Workload} first.
+ * The services of a run, the operations that its clients send, and the model of the expected replies. Start with
+ * {@link org.kingcobra.sim.workload.Workload}.
  */
 @NullMarked
 package org.kingcobra.sim.workload;

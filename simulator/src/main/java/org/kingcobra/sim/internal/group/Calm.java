@@ -5,16 +5,16 @@ import java.util.List;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.check.CalmPeriod;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Workload;
 
 /** A run is calm while its links are timely and no replica is faulty. Clients may do anything meanwhile. */
-final class Calm {
+public final class Calm {
     /** That of production. */
     private static final long LEADER_TIMEOUT_MICROS = 1_000_000;
 
@@ -23,7 +23,7 @@ final class Calm {
     /** An exponential delay exceeds so many means once in 160,000 times. */
     private static final int MEANS = 12;
 
-    private Calm() {}
+   private Calm() {}
 
     /** The time until the first fault. An operator restarts replicas, and empty folders start at different times, so those runs have none. */
     static CalmPeriod period(Scenario scenario, Workload workload) {
@@ -53,7 +53,7 @@ final class Calm {
     }
 
     /** The scenario without the faults of replicas and links, with the timeouts of production, and with eager clients. */
-    static Scenario of(Scenario drawn) {
+    public static Scenario of(Scenario drawn) {
         List<Fault> faults = new ArrayList<>(drawn.plan().faults());
         faults.removeIf(fault -> !(fault instanceof Fault.ClientFault));
         faults.add(0, new Fault.Links(TimeSpan.ever(), LinkPolicy.CALM));

@@ -11,13 +11,13 @@ import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.byzantine.TwinScenario;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 

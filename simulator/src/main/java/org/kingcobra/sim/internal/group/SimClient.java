@@ -38,7 +38,6 @@ import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 import org.kingcobra.sim.workload.Actor;
 
 /**

@@ -10,7 +10,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.workload.Actor;
 
 /** The clients of a simulated group. Their nodes follow those of the replicas. */
@@ -21,7 +20,7 @@ final class SimClients {
     private final HashMap<ClientId, Integer> nodes = new HashMap<>(); // never iterated
     private final TreeSet<Integer> notDone = new TreeSet<>();
 
-    void add(SimGroup group, ClientLoad.ClientPace pace) {
+    void add(SimGroup group, ClientPace pace) {
         int number = clients.size();
         int node = group.replicaCount() + number;
         Identity identity = group.parties().client(number);

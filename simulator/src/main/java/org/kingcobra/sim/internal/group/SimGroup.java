@@ -28,7 +28,6 @@ import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport.Marks;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Workload;
@@ -291,7 +290,7 @@ final class SimGroup {
             return;
         }
         log.restarts(replicaId, found);
-        found.applyTo(disks.get(replicaId));
+        disks.get(replicaId).apply(found);
         if (found.forgetsVotes()) {
             setAmnesiac(replicaId);
         }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -421,4 +422,16 @@ public final class SimDisk implements Storage {
      * @param oldestMicros when the oldest of its files was begun, except pages of a state and the ring of votes, which stay longer
      */
     public record DiskUse(long bytes, int files, long oldestMicros) {}
+
+    /** Leaves the contents that a restarted replica finds after this outcome. */
+    public void apply(DiskOutcome outcome) {
+        switch (outcome) {
+            case SYNCED_PREFIX, FULL -> crash();
+            case KILLED -> keepAll();
+            case TORN -> tear();
+            case ROT -> rot();
+            case LOST_FSYNC -> loseSynced();
+            case LOST_DIRECTORY -> loseAll();
+        }
+    }
 }

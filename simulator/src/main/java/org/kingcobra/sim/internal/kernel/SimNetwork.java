@@ -1,7 +1,5 @@
 package org.kingcobra.sim.internal.kernel;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -28,50 +27,7 @@ public final class SimNetwork<M> {
         Optional<? extends M> corrupt(M message, RandomStream random);
     }
 
-    /**
-     * What a link does to messages; chances are in parts of a million.
-     *
-     * @param delayMeanMicros mean of an exponential that is added to the least delay
-     */
-    public record LinkPolicy(
-            long delayLeastMicros, long delayMeanMicros, int lossPpm, int duplicationPpm, int corruptionPpm) {
-        public static final int MILLION = 1_000_000;
-
-        /** A minute: one delay is at most 64 times the mean. */
-        public static final long DELAY_MAX_MICROS = 60_000_000;
-
-        public static final LinkPolicy CALM = new LinkPolicy(200, 300, 0, 0, 0);
-
-        public LinkPolicy {
-            checkDelay(delayLeastMicros);
-            checkDelay(delayMeanMicros);
-            checkChance(lossPpm);
-            checkChance(duplicationPpm);
-            checkChance(corruptionPpm);
-        }
-
-        /** As bad as both in each respect. */
-        public LinkPolicy and(LinkPolicy other) {
-            return new LinkPolicy(
-                    Math.max(delayLeastMicros, other.delayLeastMicros),
-                    Math.max(delayMeanMicros, other.delayMeanMicros),
-                    Math.max(lossPpm, other.lossPpm),
-                    Math.max(duplicationPpm, other.duplicationPpm),
-                    Math.max(corruptionPpm, other.corruptionPpm));
-        }
-
-        private static void checkDelay(long micros) {
-            checkArgument(
-                    micros >= 0 && micros <= DELAY_MAX_MICROS,
-                    "expected a delay of 0 to %s us, got %s",
-                    DELAY_MAX_MICROS,
-                    micros);
-        }
-
-        private static void checkChance(int ppm) {
-            checkArgument(ppm >= 0 && ppm <= MILLION, "expected 0 to %s parts of a million, got %s", MILLION, ppm);
-        }
-    }
+    
 
     /** Whether two nodes can hear each other, by direction. */
     @FunctionalInterface
@@ -215,7 +171,7 @@ public final class SimNetwork<M> {
     /** Sends, past the tap of the sender. */
     public void transmit(int from, int to, M message) {
         wire.passes(from, to, message);
-        if (!reachability.reaches(from, to) || happens(policy.lossPpm)) {
+        if (!reachability.reaches(from, to) || happens(policy.lossPpm())) {
             lost++;
             return;
         }
@@ -225,7 +181,7 @@ public final class SimNetwork<M> {
             return;
         }
         deliver(from, to, message);
-        if (happens(policy.duplicationPpm)) {
+        if (happens(policy.duplicationPpm())) {
             duplicated++;
             deliver(from, to, message);
         }
@@ -237,9 +193,9 @@ public final class SimNetwork<M> {
 
     private void deliver(int from, int to, M message) {
         long delayMicros = departureMicros.applyAsLong(from)
-                + policy.delayLeastMicros
-                + random.exponential(policy.delayMeanMicros);
-        if (happens(policy.corruptionPpm)) {
+                + policy.delayLeastMicros()
+                + random.exponential(policy.delayMeanMicros());
+        if (happens(policy.corruptionPpm())) {
             corrupted++;
             damaged.add(new Link(from, to));
             corruption.corrupt(message, random).ifPresent(changed -> {

@@ -8,9 +8,9 @@ import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 
 /** For each fault some that do less, the mildest first; a caller that tries them again and again comes to an end. */
 public final class FaultSimplifier implements Fault.Cases<List<Fault>> {

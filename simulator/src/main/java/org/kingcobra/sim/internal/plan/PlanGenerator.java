@@ -23,9 +23,9 @@ import org.kingcobra.sim.fault.Fault.Twins;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
 
 /**

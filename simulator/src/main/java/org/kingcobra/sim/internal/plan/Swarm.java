@@ -10,7 +10,7 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderSettings.Shortcuts;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.fault.FaultKind;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
 
 /**

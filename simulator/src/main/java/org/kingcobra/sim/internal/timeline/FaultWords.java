@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 
 /** A fault as a sentence. */

@@ -17,8 +17,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 
 /** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/failover.md). */

@@ -20,9 +20,9 @@ import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
-import org.kingcobra.sim.internal.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 
 /** Terms and the order of leaders in virtual time (docs/PROTOCOL.md, rule 22). Terms are as short as they can be. */

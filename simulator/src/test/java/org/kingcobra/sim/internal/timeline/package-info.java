@@ -1,4 +1,4 @@
 @NullMarked
-package org.kingcobra.sim.byzantine;
+package org.kingcobra.sim.internal.timeline;
 
 import org.jspecify.annotations.NullMarked;

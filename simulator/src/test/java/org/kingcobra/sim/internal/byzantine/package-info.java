@@ -1,4 +1,4 @@
 @NullMarked
-package org.kingcobra.sim.timeline;
+package org.kingcobra.sim.internal.byzantine;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
 @NullMarked
-package org.kingcobra.sim.check;
+package org.kingcobra.sim.internal.kernel;
 
 import org.jspecify.annotations.NullMarked;

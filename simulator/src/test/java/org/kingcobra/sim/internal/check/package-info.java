@@ -1,4 +1,4 @@
 @NullMarked
-package org.kingcobra.sim.kernel;
+package org.kingcobra.sim.internal.check;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,187 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.report.SimReport.Marks;
+import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+
+/**
+ * One run of a scenario. The planned faults happen in a first phase. Then all faults end, and within a bound of virtual
+ * time every correct client must get its replies and all correct replicas must converge.
+ */
+public final class SimRun {
+    /** The longest leader timeout, as a multiple of the first (docs/PROTOCOL.md, section 8). */
+    private static final int TIMEOUT_FACTOR_MAX = 64;
+
+    private static final long CONVERGED_EVERY_MICROS = 20_000;
+
+    private final Scenario scenario;
+    private final SimGroup group;
+    private final RunChecks checks;
+    private final FaultInjector injector;
+
+    public SimRun(Scenario scenario, Workload workload) {
+        ClientLoad load = scenario.load();
+        Size size = new Size(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope());
+        ClientPace pace = ClientPace.of(load.thinkMicros(), scenario.settings()).withInstances(load.instances());
+        this.scenario = scenario;
+        this.group = new SimGroup(scenario.seed(), new SimGroup.Shape(scenario.replicas(), workload.sized(size), pace, scenario.settings(), scenario.deployment()));
+        this.checks = new RunChecks(group, Calm.period(scenario, workload));
+        this.injector = new FaultInjector(group, scenario.beyondBudget());
+    }
+
+    /** Runs the scenario to its end. Call it once. */
+    public SimReport run(Observer observer) {
+        group.observe(checks);
+        group.observe(new MarkObserver(group));
+        group.observe(observer);
+injector.schedule(scenario.plan().faults());
+        SimOperator operator = new SimOperator(group);
+        if (scenario.deployment().spareReplicas() > 0) {
+            group.observe(operator);
+            operator.start(scenario.healAtMicros());
+        }
+        List<OperatorScript> scripts = new ArrayList<>(List.of(operator));
+        Optional<SimUpgrade> upgrade = group.isUpgraded() ? Optional.of(new SimUpgrade(group)) : Optional.empty();
+        upgrade.ifPresent(script -> {
+            group.observe(script);
+            script.start(scenario.healAtMicros());
+            scripts.add(0, script);
+        });
+        group.start();
+        group.settle(scenario.healAtMicros());
+        injector.heal();
+        group.wantMore();
+        long deadline = deadlineMicros();
+        group.runOn(deadline);
+        for (OperatorScript script : scripts) {
+            if (group.isDone() && script.awaited().isPresent()) {
+                deadline = finish(script);
+            }
+        }
+        converge(deadline);
+        if (group.isDone() && !hasConverged()) {
+            group.violate(new Violation("I9", group.nowMicros(), Violation.NOWHERE, 0, standing()));
+        }
+        checks.end();
+        upgrade.ifPresent(SimUpgrade::end);
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            if (group.replica(replicaId).hasRejoined()) {
+                group.reach(Mark.MEMBERSHIP_CHANGED);
+            }
+        }
+        return report();
+    }
+
+/**
+     * D: until then, after faults have ended, every operation ends, Byzantine seats or not (I9). Where the timeout has doubled as far as
+     * it does, f Byzantine leaders in a row use it up, each once; before them a replica that has just been installed may, and after them a
+     * correct one has as long.
+     */
+    private long deadlineMicros() {
+        long timeouts = scenario.firstSize().f() + 3L;
+        return scenario.healAtMicros()
+                + timeouts * TIMEOUT_FACTOR_MAX * scenario.settings().leaderTimeoutMicros();
+    }
+
+/** I9 for the authority: each step has as long as a client's operation. Returns the deadline after the last. */
+    private long finish(OperatorScript operator) {
+        long boundMicros = deadlineMicros() - scenario.healAtMicros();
+        while (operator.awaited().isPresent()
+                && group.nowMicros() < Math.max(scenario.healAtMicros(), operator.progressMicros()) + boundMicros) {
+            group.settle(group.nowMicros() + CONVERGED_EVERY_MICROS);
+        }
+        operator.awaited()
+                .ifPresent(what -> group.violate(new Violation(
+                        "I9",
+                        group.nowMicros(),
+                        Violation.NOWHERE,
+                        0,
+                        "the authority waits for " + what + ": " + group)));
+        long deadline = group.nowMicros() + boundMicros;
+        group.wantMore();
+        group.runOn(deadline);
+        return deadline;
+    }
+
+/** Byzantine and removed replicas need not converge. */
+    private boolean isExcused(int replicaId) {
+        return group.isByzantine(replicaId)
+                || group.parties()
+                        .membership()
+                        .chain()
+                        .newest()
+                        .holder(replicaId)
+                        .isEmpty();
+    }
+
+    private void converge(long deadline) {
+        while (group.isDone() && !hasConverged() && group.nowMicros() < deadline) {
+            group.settle(Math.min(deadline, group.nowMicros() + CONVERGED_EVERY_MICROS));
+        }
+    }
+
+    private String standing() {
+        List<String> standing = new ArrayList<>();
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            if (isExcused(replicaId)) {
+                continue;
+            }
+            SimReplica replica = group.replica(replicaId);
+            standing.add("replica " + replicaId + (replica.takesPart() ? "" : " takes no part,")
+                    + (replica.hasArchive() ? "" : " lacks archive files,") + " has executed " + replica.executed()
+                    + ", head " + replica.chainHead().abbreviated());
+        }
+        return "all are answered, and replicas have not converged: " + String.join("; ", standing);
+    }
+
+/** Whether all correct replicas take part, have their archive and have executed the same, and all that any of them ever has. */
+    private boolean hasConverged() {
+        Optional<SimReplica> first = Optional.empty();
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            SimReplica replica = group.replica(replicaId);
+            if (isExcused(replicaId)) {
+                continue;
+            }
+            if (first.isEmpty()) {
+                first = Optional.of(replica);
+            }
+            if (!(replica.takesPart() || replica.isStandingBy())
+                    || !replica.hasArchive()
+                    || replica.executed() < group.highestExecuted()
+                    || !replica.chainHead().equals(first.get().chainHead())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private SimReport report() {
+        Marks marks = group.marks();
+        marks.reach(Mark.MESSAGE_LOST, group.network().lost());
+        marks.reach(Mark.MESSAGE_DUPLICATED, group.network().duplicated());
+        marks.reach(Mark.MESSAGE_CORRUPTED, group.network().corrupted());
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            marks.reach(Mark.DISK_FAILED, group.disk(replicaId).failures());
+            marks.reach(Mark.DISK_SLOW, group.disk(replicaId).delays());
+            marks.reach(Mark.DISK_FULL, group.disk(replicaId).refusals());
+        }
+        return new SimReport(
+                scenario,
+                group.violations(),
+                group.traceHash(),
+                marks,
+                injector.counts(),
+                injector.behaviours(),
+                group.nowMicros(),
+                group.events());
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.sim.internal.group;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.sim.random;
+
+import org.jspecify.annotations.NullMarked;
