@@ -20,11 +20,11 @@ import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
@@ -172,12 +172,12 @@ class DrawnSchedulesTest {
     @Test
     @Tag("full")
     void theGeneratorReachesEveryFormOfAFault() {
-        Set<Object> missing = new HashSet<>(EnumSet.allOf(Occasion.class));
+        Set<Object> missing = new HashSet<>(EnumSet.allOf(CrashPoint.class));
         missing.addAll(EnumSet.allOf(DiskOutcome.class));
         missing.addAll(EnumSet.allOf(ClientFaultKind.class));
         Observer watcher = new Observer() {
             @Override
-            public void struck(long atMicros, int replicaId, Occasion when) {
+            public void struck(long atMicros, int replicaId, CrashPoint when) {
                 missing.remove(when);
             }
 

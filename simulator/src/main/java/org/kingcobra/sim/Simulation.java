@@ -4,7 +4,7 @@ import java.util.List;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.internal.group.Calm;
+import org.kingcobra.sim.internal.group.FaultFreeRuns;
 import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.Swarm;
@@ -68,7 +68,7 @@ public final class Simulation {
                 false,
                 plan,
                 deployment(RandomStream.named(seed, "deployment"), swarm, workload));
-        return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0 ? Calm.of(drawn) : drawn;
+        return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0 ? FaultFreeRuns.of(drawn) : drawn;
     }
 
     /** Makes the last seats of a scenario spare. The group then grows by them and shrinks again. */

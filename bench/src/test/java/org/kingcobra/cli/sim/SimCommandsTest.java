@@ -20,9 +20,9 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.scenario.Scenario;
 
 @Tag("full")
@@ -190,7 +190,7 @@ class SimCommandsTest {
         Stream.of(
                         Behaviour.values(),
                         ClientFaultKind.values(),
-                        Occasion.values(),
+                        CrashPoint.values(),
                         DiskOutcome.values(),
                         DiskFaultKind.values())
                 .flatMap(Stream::of)

@@ -14,8 +14,8 @@ import org.kingcobra.sim.check.Check.Read;
 import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** Sees everything that happens in a run, at the moment it happens; changes nothing. Nodes are numbered as on the network. */
@@ -89,7 +89,7 @@ public interface Observer {
     default void held(long atMicros, int replicaId, ResourceUsage usage) {}
 
     /** A planned crash comes, as the replica is doing what it was to come at. */
-    default void struck(long atMicros, int replicaId, Occasion when) {}
+    default void struck(long atMicros, int replicaId, CrashPoint when) {}
 
     default void crashed(long atMicros, int replicaId) {}
 

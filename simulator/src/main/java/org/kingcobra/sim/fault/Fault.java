@@ -33,9 +33,9 @@ public sealed interface Fault {
      * @param atMicros not before
      * @param when what it is doing then, so that others hear half of it
      */
-    record Crash(int replicaId, long atMicros, Occasion when) implements Fault {
+    record Crash(int replicaId, long atMicros, CrashPoint when) implements Fault {
         public Crash(int replicaId, long atMicros) {
-            this(replicaId, atMicros, Occasion.AT_ONCE);
+            this(replicaId, atMicros, CrashPoint.AT_ONCE);
         }
 
         public Crash {

@@ -110,8 +110,8 @@ final class FaultText {
     }
 
     /** May be left out, at the end. */
-    Occasion occasion() {
-        return fields.hasNext() ? constant(Occasion.class) : Occasion.AT_ONCE;
+    CrashPoint occasion() {
+        return fields.hasNext() ? constant(CrashPoint.class) : CrashPoint.AT_ONCE;
     }
 
     List<Integer> nodes() {
@@ -142,7 +142,7 @@ final class FaultText {
         @Override
         public String crash(Fault.Crash fault) {
             String moment = fields(fault.replicaId(), fault.atMicros());
-            return fault.when() == Occasion.AT_ONCE ? moment : fields(moment, fault.when());
+            return fault.when() == CrashPoint.AT_ONCE ? moment : fields(moment, fault.when());
         }
 
         @Override

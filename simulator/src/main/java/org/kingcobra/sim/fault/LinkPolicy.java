@@ -14,7 +14,7 @@ import static com.google.common.base.Preconditions.checkArgument;
         /** A minute: one delay is at most 64 times the mean. */
         public static final long DELAY_MAX_MICROS = 60_000_000;
 
-        public static final LinkPolicy CALM = new LinkPolicy(200, 300, 0, 0, 0);
+        public static final LinkPolicy RELIABLE = new LinkPolicy(200, 300, 0, 0, 0);
 
         public LinkPolicy {
             checkDelay(delayLeastMicros);

@@ -36,9 +36,9 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
-import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Place;
+import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
+import org.kingcobra.sim.internal.byzantine.CollusionPlan;
 import org.kingcobra.sim.internal.byzantine.FalseAnswer;
-import org.kingcobra.sim.internal.byzantine.Plot;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Puts the simulator's Byzantine behaviours between real replicas of one process and their links. */
@@ -48,10 +48,10 @@ final class FaultyLinks implements AutoCloseable {
     private final Supplier<Genesis> genesis;
     private final Supplier<Digest> history;
     private final IntFunction<StateImage> states;
-    private final Map<Integer, FaultySeat> seats = new ConcurrentHashMap<>();
+    private final Map<Integer, FaultyEndpoint> seats = new ConcurrentHashMap<>();
     private final Map<Behaviour, Long> acted = new TreeMap<>();
     private final RandomStream random;
-    private final Plot plot;
+    private final CollusionPlan plan;
     /** On it, all faulty replicas think: they wait for the others, and nobody waits for them. */
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1,
@@ -72,7 +72,7 @@ final class FaultyLinks implements AutoCloseable {
         this.states = states;
         long seed = System.nanoTime();
         random = RandomStream.named(seed, "faulty replicas");
-        plot = new Plot(RandomStream.named(seed, "plot"));
+        plan = new CollusionPlan(RandomStream.named(seed, "plot"));
 
         OrderSettings usual = OrderSettings.DEFAULT;
         settings = usual.withBatchesUpTo(engine.batchEnvelopesMax(), engine.envelopeBytesMax())
@@ -88,12 +88,12 @@ final class FaultyLinks implements AutoCloseable {
     }
 
     void begin(int replica, Behaviour behaviour) {
-        FaultySeat replicaId = seats.computeIfAbsent(replica, FaultySeat::new);
+        FaultyEndpoint replicaId = seats.computeIfAbsent(replica, FaultyEndpoint::new);
         onThread(() -> replicaId.faulty.begin(behaviour));
     }
 
     void end(int replica, Behaviour behaviour) {
-        FaultySeat replicaId = seats.get(replica);
+        FaultyEndpoint replicaId = seats.get(replica);
         if (replicaId != null) {
             onThread(() -> replicaId.faulty.end(behaviour));
         }
@@ -128,8 +128,8 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void send(int from, int to, Topic topic, ByteString message) {
-            FaultySeat sender = seats.get(from);
-            FaultySeat receiver = seats.get(to);
+            FaultyEndpoint sender = seats.get(from);
+            FaultyEndpoint receiver = seats.get(to);
             if (sender != null) {
                 onThread(() -> sender.says(this, to, topic, message));
             } else if (receiver != null) {
@@ -160,7 +160,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void request(int to, ByteString envelope) {
-            FaultySeat receiver = seats.get(to);
+            FaultyEndpoint receiver = seats.get(to);
             if (receiver == null) {
                 direct.request(to, envelope);
             } else {
@@ -174,7 +174,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void notice(int from, Notice notice, Consumer<Notice> client) {
-            FaultySeat sender = seats.get(from);
+            FaultyEndpoint sender = seats.get(from);
             if (sender != null && notice instanceof Notice.Leader leader) {
                 onThread(() -> sender.hints(leader.hint(), client));
             } else {
@@ -184,7 +184,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
-            FaultySeat sender = seats.get(from);
+            FaultyEndpoint sender = seats.get(from);
             if (sender == null) {
                 direct.answer(from, reply, client);
             } else {
@@ -194,7 +194,7 @@ final class FaultyLinks implements AutoCloseable {
     }
 
     /** What a faulty replica has at hand. */
-    private final class FaultySeat implements Place {
+    private final class FaultyEndpoint implements Environment {
         private final int replicaId;
         private final ByzantineReplica faulty;
         private final RandomStream chance;
@@ -203,7 +203,7 @@ final class FaultyLinks implements AutoCloseable {
         private @Nullable Consumer<Notice> hintedClient;
         private long said;
 
-        FaultySeat(int replicaId) {
+        FaultyEndpoint(int replicaId) {
             this.replicaId = replicaId;
             this.chance = RandomStream.named(random.nextLong(), "seat " + replicaId);
             this.faulty = new ByzantineReplica(this);
@@ -288,8 +288,8 @@ final class FaultyLinks implements AutoCloseable {
         }
 
         @Override
-        public Plot plot() {
-            return plot;
+        public CollusionPlan plan() {
+            return plan;
         }
 
         @Override
@@ -310,7 +310,7 @@ final class FaultyLinks implements AutoCloseable {
             Tapped through = links;
             if (to != replicaId && through != null) {
                 said++;
-                FaultySeat receiver = seats.get(to);
+                FaultyEndpoint receiver = seats.get(to);
                 if (receiver == null) {
                     through.direct.send(replicaId, to, topic, bytes);
                 } else {

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.internal.group.Ambush;
-import org.kingcobra.sim.internal.group.Ambush.Step;
+import org.kingcobra.sim.internal.group.CrashTrigger;
+import org.kingcobra.sim.internal.group.CrashTrigger.Step;
 import org.kingcobra.sim.internal.group.TestCluster;
 
 /** Leaders that crash at each step of the protocol: before a peer is told, when one is, and when all are. */
@@ -77,15 +77,15 @@ class CrashScenariosTest {
         if (step.isOfLeaderChange()) {
             stage.cutOff(0, CUT_OFF_MICROS, REUNITED_MICROS);
         }
-        List<Ambush> ambushes = new ArrayList<>();
+        List<CrashTrigger> ambushes = new ArrayList<>();
         for (int replicaId = first; replicaId < first + f; replicaId++) {
-            Ambush ambush = stage.ambush(replicaId, step, copies);
+            CrashTrigger ambush = stage.ambush(replicaId, step, copies);
             stage.afterAmbush(ambush, found);
             ambushes.add(ambush);
         }
         stage.run().settleAt(REUNITED_MICROS).holds();
         // who comes back soon may be followed after all, and no other leader is asked for
-        List<Ambush> expected = found.isPresent() ? ambushes.subList(0, 1) : ambushes;
+        List<CrashTrigger> expected = found.isPresent() ? ambushes.subList(0, 1) : ambushes;
         expected.forEach(ambush -> assertTrue(ambush.isSprung(), () -> "nobody came to " + step + ": " + stage));
     }
 }

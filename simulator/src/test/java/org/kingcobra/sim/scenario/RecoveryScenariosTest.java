@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.fault.Behaviour;
-import org.kingcobra.sim.internal.group.Ambush;
+import org.kingcobra.sim.internal.group.CrashTrigger;
 import org.kingcobra.sim.internal.group.TestCluster;
 
 /** Replicas that come late, fall behind or come back, and donors that deceive them. */
@@ -196,7 +196,7 @@ class RecoveryScenariosTest {
         // left of
         // three, so that only STOPDATAs show the lock to replica 1, which leads the next regency.
         TestCluster stage = TestCluster.of(5, 4).cutOff(1, 0, 100_000);
-        Ambush ambush = stage.ambush(0, Ambush.Step.ACCEPT, 0);
+        CrashTrigger ambush = stage.ambush(0, CrashTrigger.Step.ACCEPT, 0);
         stage.afterAmbush(ambush, Optional.empty()).survives();
         assertTrue(ambush.isSprung());
         assertTrue(stage.regency(1) >= 1);

@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Place;
+import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -23,23 +23,23 @@ final class BehaviourContext {
     /** Seats that are drawn at once: as many bits as a bound has. */
     private static final int SEATS_PER_DRAW = 30;
 
-    final Place place;
+    final Environment environment;
     final RandomStream random;
     final Recent<Message> messages = new Recent<>(MESSAGES_KEPT);
     final Recent<Batch> batches = new Recent<>(BATCHES_KEPT);
     final Recent<ByteString> envelopes = new Recent<>(BATCHES_KEPT);
 
-    BehaviourContext(Place place) {
-        this.place = place;
-        this.random = place.random();
+    BehaviourContext(Environment environment) {
+        this.environment = environment;
+        this.random = environment.random();
     }
 
-    int number() {
-        return place.replicaId();
+    int replicaId() {
+        return environment.replicaId();
     }
 
     int replicas() {
-        return 1 + Math.max(number(), Collections.max(place.membership().voters()));
+        return 1 + Math.max(replicaId(), Collections.max(environment.membership().voters()));
     }
 
     void see(Message message) {
@@ -61,7 +61,7 @@ final class BehaviourContext {
     }
 
     boolean isOwn(Vote vote) {
-        return vote.replica() == number();
+        return vote.replica() == replicaId();
     }
 
     Message sync(Slot slot, List<SignedStopData> proofs) {
@@ -73,7 +73,7 @@ final class BehaviourContext {
     }
 
     Vote sign(SignedKind kind, Slot slot, Digest digest) {
-        return place.membership().sign(number(), place.identity(), kind, slot, digest);
+        return environment.membership().sign(replicaId(), environment.identity(), kind, slot, digest);
     }
 
     Message cast(SignedKind kind, Slot slot, Digest digest) {
@@ -91,7 +91,7 @@ final class BehaviourContext {
 
     /** Some other replica. */
     int anyPeer() {
-        return (number() + 1 + random.below(Math.max(1, replicas() - 1))) % replicas();
+        return (replicaId() + 1 + random.below(Math.max(1, replicas() - 1))) % replicas();
     }
 
     /** Some, and not all, of the other replicas. */
@@ -104,15 +104,15 @@ final class BehaviourContext {
                 some = (drawn >> i & 1) == 1 ? some.with(first + i) : some;
             }
         }
-        some = some.without(number());
+        some = some.without(replicaId());
         boolean isProper = some.size() > 0 && some.size() < replicas() - 1;
         return isProper ? some : ReplicaSet.NONE.with(anyPeer());
     }
 
     void sendToAll(Message message) {
         for (int to = 0; to < replicas(); to++) {
-            if (to != number()) {
-                place.send(to, message);
+            if (to != replicaId()) {
+                environment.send(to, message);
             }
         }
     }

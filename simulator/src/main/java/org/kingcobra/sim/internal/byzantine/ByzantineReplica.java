@@ -32,23 +32,23 @@ public final class ByzantineReplica {
 
     private static final int ENVELOPES_KEPT = 4_096;
 
-    private final Place place;
+    private final Environment environment;
     private final Map<Digest, ByteString> envelopes = new LinkedHashMap<>();
-    private final BehaviourContext replicaId;
+    private final BehaviourContext context;
     private final Map<Behaviour, Misbehaviour> behaviours = new LinkedHashMap<>();
     private boolean isAwake;
 
-    public ByzantineReplica(Place place) {
-        this.place = place;
-        this.replicaId = new BehaviourContext(place);
+    public ByzantineReplica(Environment environment) {
+        this.environment = environment;
+        this.context = new BehaviourContext(environment);
     }
 
     /** Behaves like this from now on, whatever else it does already. */
     public void begin(Behaviour behaviour) {
-        behaviours.put(behaviour, Misbehaviour.of(behaviour, replicaId));
+        behaviours.put(behaviour, Misbehaviour.of(behaviour, context));
         if (!isAwake) {
             isAwake = true;
-            place.after(initiativeMicros(), this::wake);
+            environment.after(initiativeMicros(), this::wake);
         }
     }
 
@@ -58,29 +58,29 @@ public final class ByzantineReplica {
     }
 
     private long initiativeMicros() {
-        return place.settings().leaderTimeoutMicros() / INITIATIVES_PER_TIMEOUT;
+        return environment.settings().leaderTimeoutMicros() / INITIATIVES_PER_TIMEOUT;
     }
 
     private void wake() {
         isAwake = !behaviours.isEmpty();
         if (isAwake) {
             letEach(Misbehaviour::takeInitiative);
-            place.after(initiativeMicros(), this::wake);
+            environment.after(initiativeMicros(), this::wake);
         }
     }
 
     /** Lets each behaviour act; it took effect if it sent something. */
     private void letEach(Consumer<Misbehaviour> act) {
         behaviours.forEach((behaviour, misbehaviour) -> {
-            long before = place.said();
+            long before = environment.said();
             act.accept(misbehaviour);
-            noteIf(place.said() > before, behaviour);
+            noteIf(environment.said() > before, behaviour);
         });
     }
 
     private void noteIf(boolean tookEffect, Behaviour behaviour) {
         if (tookEffect) {
-            place.misbehaved(behaviour);
+            environment.misbehaved(behaviour);
         }
     }
 
@@ -105,10 +105,10 @@ public final class ByzantineReplica {
         if (whole instanceof Message.ProposeDigests && !behaviours.isEmpty()) {
             return; // The protocol repeats it with its batch.
         }
-        replicaId.see(whole);
+        context.see(whole);
         for (Message said : falsified(whole, (misbehaviour, message) -> misbehaviour.instead(to, message))) {
-            boolean isByDigest = honest instanceof Message.ProposeDigests && replicaId.onceIn(2);
-            place.send(to, isByDigest && said instanceof Message.Propose propose ? propose.inlineUpTo(0) : said);
+            boolean isByDigest = honest instanceof Message.ProposeDigests && context.onceIn(2);
+            environment.send(to, isByDigest && said instanceof Message.Propose propose ? propose.inlineUpTo(0) : said);
         }
     }
 
@@ -134,7 +134,7 @@ public final class ByzantineReplica {
     public void send(int to, TransferMessage honest) {
         List<TransferMessage> said =
                 falsified(honest, (misbehaviour, message) -> misbehaviour.insteadOfTransfer(to, message));
-        said.forEach(message -> place.send(to, message));
+        said.forEach(message -> environment.send(to, message));
     }
 
     /** The honest service wants to answer this. */
@@ -145,7 +145,7 @@ public final class ByzantineReplica {
                         misbehaviour.insteadOfAnswer(client, leaf).stream().toList());
         SignedReply signed = falsified(reply, (misbehaviour, honest) -> List.of(misbehaviour.insteadOfSigned(honest)))
                 .get(0);
-        said.forEach(leaf -> place.answer(client, leaf, Optional.of(signed)));
+        said.forEach(leaf -> environment.answer(client, leaf, Optional.of(signed)));
     }
 
     /** The honest replica wants to send a client this hint. */
@@ -154,7 +154,7 @@ public final class ByzantineReplica {
                         honest,
                         (misbehaviour, hint) ->
                                 misbehaviour.insteadOfHint(hint).stream().toList())
-                .forEach(hint -> place.hint(client, hint));
+                .forEach(hint -> environment.hint(client, hint));
     }
 
     /** The honest service wants to answer this to a fast read; what a faulty replica says instead, if anything. */
@@ -176,9 +176,9 @@ public final class ByzantineReplica {
             keep(forward.envelope());
         }
         Message whole = withBatch(message);
-        replicaId.see(whole);
+        context.see(whole);
         letEach(misbehaviour -> misbehaviour.heard(from, whole));
-        return Votes.in(message).filter(replicaId::isOwn).isEmpty();
+        return Votes.in(message).filter(context::isOwn).isEmpty();
     }
 
     /** This came from a peer; the honest protocol hears it as well. */
@@ -188,7 +188,7 @@ public final class ByzantineReplica {
 
     /** This came from a client. Returns whether the honest protocol gets it as well. */
     public boolean requested(int client, ByteString envelope) {
-        replicaId.envelopes.add(envelope);
+        context.envelopes.add(envelope);
         keep(envelope);
         letEach(misbehaviour -> misbehaviour.requested(client, envelope));
         behaviours.forEach((behaviour, misbehaviour) -> noteIf(!misbehaviour.takesRequests(), behaviour));
@@ -196,7 +196,7 @@ public final class ByzantineReplica {
     }
 
     /** All that an attacker who has taken over a replica has got: its key, its links, time, and chance to choose by. */
-    public interface Place {
+    public interface Environment {
         int replicaId();
 
         Membership membership();
@@ -215,7 +215,7 @@ public final class ByzantineReplica {
         RandomStream random();
 
         /** What all who collude in the run share. */
-        Plot plot();
+        CollusionPlan plan();
 
         /** To another replica; a message that has no encoding is not sent. */
         void send(int to, Message message);

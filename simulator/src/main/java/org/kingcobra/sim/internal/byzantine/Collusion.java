@@ -23,19 +23,19 @@ import org.kingcobra.bft.model.Digest;
  * whom it was told to, and to nobody do they show what the other side holds.
  */
 final class Collusion implements Misbehaviour {
-    private final BehaviourContext replicaId;
-    private final Plot plot;
+    private final BehaviourContext context;
+    private final CollusionPlan plan;
     private final Concealment concealment;
 
-    private Collusion(BehaviourContext replicaId) {
-        this.replicaId = replicaId;
-        this.plot = replicaId.place.plot();
-        this.concealment = new Concealment(replicaId, plot);
+    private Collusion(BehaviourContext context) {
+        this.context = context;
+        this.plan = context.environment.plan();
+        this.concealment = new Concealment(context, plan);
     }
 
-    static Collusion joined(BehaviourContext replicaId) {
-        Collusion colluder = new Collusion(replicaId);
-        colluder.plot.join(replicaId.number(), colluder);
+    static Collusion joined(BehaviourContext context) {
+        Collusion colluder = new Collusion(context);
+        colluder.plan.join(context.replicaId(), colluder);
         return colluder;
     }
 
@@ -45,9 +45,9 @@ final class Collusion implements Misbehaviour {
             return List.of(
                     proposed(propose).<Message>map(split -> split.told(to)).orElse(honest));
         }
-        if (honest instanceof Message.VoteMessage cast && replicaId.isOwn(cast.vote())) {
+        if (honest instanceof Message.VoteMessage cast && context.isOwn(cast.vote())) {
             Vote vote = cast.vote();
-            return plot.at(vote.slot())
+            return plan.at(vote.slot())
                     .map(split -> voted(split, vote.kind(), to))
                     .orElse(List.of(honest));
         }
@@ -57,7 +57,7 @@ final class Collusion implements Misbehaviour {
         if (honest instanceof Message.StopData stopData) {
             return List.of(new Message.StopData(concealment.shown(stopData.data(), to)));
         }
-        if (honest instanceof Message.Sync sync && replicaId.isOwn(sync.vote())) {
+        if (honest instanceof Message.Sync sync && context.isOwn(sync.vote())) {
             return concealment.instead(sync);
         }
         return List.of(honest);
@@ -71,60 +71,60 @@ final class Collusion implements Misbehaviour {
     }
 
     /** What has become of it: its own is agreed on with the others, who vote for it before anybody else does. */
-    private Optional<Plot.Split> proposed(Message.Propose propose) {
-        Optional<Plot.Split> known = plot.at(propose.vote().slot());
-        if (known.isPresent() || !replicaId.isOwn(propose.vote())) {
+    private Optional<CollusionPlan.Split> proposed(Message.Propose propose) {
+        Optional<CollusionPlan.Split> known = plan.at(propose.vote().slot());
+        if (known.isPresent() || !context.isOwn(propose.vote())) {
             return known;
         }
-        Optional<Plot.Split> made = plot.divide(replicaId, propose);
-        made.ifPresent(split -> plot.colluders().forEach(colluder -> colluder.support(split)));
-        made.filter(Plot.Split::isForOne).ifPresent(split -> plot.soon(replicaId, () -> leave(split.slot())));
+        Optional<CollusionPlan.Split> made = plan.divide(context, propose);
+        made.ifPresent(split -> plan.colluders().forEach(colluder -> colluder.support(split)));
+        made.filter(CollusionPlan.Split::isForOne).ifPresent(split -> plan.soon(context, () -> leave(split.slot())));
         return made;
     }
 
-    private void support(Plot.Split split) {
-        for (int to = 0; to < replicaId.replicas(); to++) {
+    private void support(CollusionPlan.Split split) {
+        for (int to = 0; to < context.replicas(); to++) {
             for (SignedKind kind : List.of(SignedKind.WRITE, SignedKind.ACCEPT)) {
                 int peer = to;
-                voted(split, kind, to).forEach(vote -> replicaId.place.send(peer, vote));
+                voted(split, kind, to).forEach(vote -> context.environment.send(peer, vote));
             }
         }
     }
 
-    private List<Message> voted(Plot.Split split, SignedKind kind, int to) {
+    private List<Message> voted(CollusionPlan.Split split, SignedKind kind, int to) {
         return split.hears(to, kind)
-                ? List.of(replicaId.cast(kind, split.slot(), split.digest(to)))
+                ? List.of(context.cast(kind, split.slot(), split.digest(to)))
                 : BehaviourContext.nothing();
     }
 
     /** While one knows something that nobody else does, another leader is asked for: often the next colluder. */
     private void leave(Slot slot) {
         Slot next = new Slot(slot.membership(), slot.regency() + 1, 0);
-        replicaId.sendToAll(new Message.Stop(replicaId.sign(SignedKind.STOP, next, Digest.ZERO)));
+        context.sendToAll(new Message.Stop(context.sign(SignedKind.STOP, next, Digest.ZERO)));
     }
 
     private boolean isOfTheOtherSide(Certificate certificate, int to) {
-        return plot.at(certificate.slot())
+        return plan.at(certificate.slot())
                 .filter(split -> !split.digest(to).equals(certificate.digest()))
                 .isPresent();
     }
 
     /** A STOPDATA of this seat. */
     SignedStopData signed(Slot slot, ByteString body) {
-        return replicaId.stopData(slot, body);
+        return context.stopData(slot, body);
     }
 
     /** What a colluder shows at the change of a leader: to nobody what the other side holds, and as new leader as little as it may. */
     static final class Concealment {
-        private final BehaviourContext replicaId;
-        private final Plot plot;
+        private final BehaviourContext context;
+        private final CollusionPlan plan;
         private final TreeMap<Integer, SignedStopData> heard = new TreeMap<>();
         private Optional<Slot> regency = Optional.empty();
         private Optional<Message> sync = Optional.empty();
 
-        Concealment(BehaviourContext replicaId, Plot plot) {
-            this.replicaId = replicaId;
-            this.plot = plot;
+        Concealment(BehaviourContext context, CollusionPlan plan) {
+            this.context = context;
+            this.plan = plan;
         }
 
         void heard(SignedStopData proof) {
@@ -137,28 +137,28 @@ final class Collusion implements Misbehaviour {
                 regency = Optional.of(honest.slot());
                 sync = Optional.empty();
                 honest.proofs().forEach(this::heard);
-                replicaId.place.after(
-                        replicaId.place.settings().leaderTimeoutMicros() / 16, () -> choose(honest.slot()));
+                context.environment.after(
+                        context.environment.settings().leaderTimeoutMicros() / 16, () -> choose(honest.slot()));
             }
             return sync.map(List::of).orElse(BehaviourContext.nothing());
         }
 
         /** Colluders know of nothing, and of the others those are shown who know least. */
         private void choose(Slot slot) {
-            List<SignedStopData> proofs = new ArrayList<>(plot.colluders().stream()
+            List<SignedStopData> proofs = new ArrayList<>(plan.colluders().stream()
                     .map(colluder -> colluder.signed(slot, ByteString.EMPTY))
                     .toList());
             List<SignedStopData> others = heard.values().stream()
                     .filter(proof -> proof.vote().slot().equals(slot))
-                    .filter(proof -> plot.colluder(proof.vote().replica()).isEmpty())
+                    .filter(proof -> plan.colluder(proof.vote().replica()).isEmpty())
                     .sorted(Comparator.comparingInt(proof -> proof.body().size()))
                     .toList();
-            int missing = replicaId.place.membership().size().quorum() - proofs.size();
+            int missing = context.environment.membership().size().quorum() - proofs.size();
             proofs.addAll(others.subList(0, Math.max(0, Math.min(missing, others.size()))));
-            Message chosen = replicaId.sync(slot, proofs);
+            Message chosen = context.sync(slot, proofs);
             if (regency.equals(Optional.of(slot))) {
                 sync = Optional.of(chosen);
-                replicaId.sendToAll(chosen);
+                context.sendToAll(chosen);
             }
         }
 
@@ -173,7 +173,7 @@ final class Collusion implements Misbehaviour {
                     body.clearExecuted(); // as if it had just come to its checkpoint
                 }
                 body.clearUndecided().addAllUndecided(undecided);
-                return replicaId.stopData(honest.vote().slot(), body.build().toByteString());
+                return context.stopData(honest.vote().slot(), body.build().toByteString());
             } catch (InvalidProtocolBufferException e) {
                 return honest; // of another behaviour
             }
@@ -181,7 +181,7 @@ final class Collusion implements Misbehaviour {
 
         private boolean isFor(CertificateProto certificate, int to) {
             SlotProto slot = certificate.getSlot();
-            return plot.at(new Slot(slot.getMembership(), slot.getRegency(), slot.getSequence()))
+            return plan.at(new Slot(slot.getMembership(), slot.getRegency(), slot.getSequence()))
                     .filter(split -> !split.digest(to).bytes().equals(certificate.getDigest()))
                     .isEmpty();
         }

@@ -8,6 +8,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
@@ -24,11 +25,11 @@ final class ExecutionFaults {
 
     /** Answers clients at once, and wrongly, each time in another way. */
     static final class FalseReplies implements Misbehaviour {
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private long falseResults;
 
-        FalseReplies(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        FalseReplies(BehaviourContext context) {
+            this.context = context;
         }
 
         @Override
@@ -57,7 +58,7 @@ final class ExecutionFaults {
                 body.getOperationsList()
                         .forEach(operation -> reply.addResults(
                                 OperationResult.newBuilder().setEffective(true).setResult(newFalseResult(client))));
-                replicaId.place.answer(
+                context.environment.answer(
                         client, Leaf.newBuilder().setReply(reply).build().toByteString(), Optional.empty());
             } catch (InvalidProtocolBufferException e) {
                 // a client that sends no envelope gets no answer from a faulty replica either
@@ -68,16 +69,16 @@ final class ExecutionFaults {
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));
-            ByteString said = replicaId.onceIn(4) ? honest.result().orElse(falsified) : falsified;
-            Digest digest = replicaId.onceIn(4) ? honest.digest() : Digest.of(said);
+            ByteString said = context.onceIn(4) ? honest.result().orElse(falsified) : falsified;
+            Digest digest = context.onceIn(4) ? honest.digest() : Digest.of(said);
             ReadMark stands = honest.mark();
             ReadMark mark = new ReadMark(
-                    replicaId.random.pick(List.of(stands.membership(), stands.membership(), 0L, Long.MAX_VALUE)),
-                    replicaId.random.pick(List.of(stands.accepted(), 0L, -1L, Long.MAX_VALUE)),
-                    replicaId.random.pick(
+                    context.random.pick(List.of(stands.membership(), stands.membership(), 0L, Long.MAX_VALUE)),
+                    context.random.pick(List.of(stands.accepted(), 0L, -1L, Long.MAX_VALUE)),
+                    context.random.pick(
                             List.of(stands.executed(), stands.executed() + 1, Long.MIN_VALUE, Long.MAX_VALUE)));
             return Optional.of(
-                    new ReadResponse(mark, digest, replicaId.onceIn(4) ? Optional.empty() : Optional.of(said)));
+                    new ReadResponse(mark, digest, context.onceIn(4) ? Optional.empty() : Optional.of(said)));
         }
 
         private ByteString newFalseResult(int client) {
@@ -90,22 +91,22 @@ final class ExecutionFaults {
     static final class FalseTime implements Misbehaviour {
         private static final int READINGS_MAX = 16;
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final EnvelopeSigner signer;
         private long readings;
 
-        FalseTime(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.signer = new EnvelopeSigner(replicaId.place.group(), replicaId.place.identity());
+        FalseTime(BehaviourContext context) {
+            this.context = context;
+            this.signer = new EnvelopeSigner(context.environment.group(), context.environment.identity());
         }
 
         @Override
         public void takeInitiative() {
             if (readings < READINGS_MAX) {
                 readings++;
-                long micros = replicaId.random.pick(List.of(0L, 1L, 1L << 53, Long.MAX_VALUE, Long.MIN_VALUE, -1L));
+                long micros = context.random.pick(List.of(0L, 1L, 1L << 53, Long.MAX_VALUE, Long.MIN_VALUE, -1L));
                 ByteString reading = CoreCommands.clockReading(micros);
-                replicaId.place.request(
+                context.environment.request(
                         signer.sign(readings, readings, List.of(new RequestedOperation(CoreCommands.TAG, reading))));
             }
         }

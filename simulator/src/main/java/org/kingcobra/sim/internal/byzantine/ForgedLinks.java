@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
@@ -35,37 +36,37 @@ final class ForgedLinks implements Misbehaviour {
         STRANGERS
     }
 
-    private final BehaviourContext replicaId;
+    private final BehaviourContext context;
     private long executed;
     private long lastOperation;
     private int endorsements;
 
-    ForgedLinks(BehaviourContext replicaId) {
-        this.replicaId = replicaId;
+    ForgedLinks(BehaviourContext context) {
+        this.context = context;
     }
 
     @Override
     public void takeInitiative() {
-        if (replicaId.onceIn(4)) {
-            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.FoundLinks(page()));
+        if (context.onceIn(4)) {
+            context.environment.send(context.anyPeer(), new TransferMessage.FoundLinks(page()));
         }
     }
 
     @Override
     public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
-        return honest instanceof TransferMessage.FoundLinks && replicaId.onceIn(2)
+        return honest instanceof TransferMessage.FoundLinks && context.onceIn(2)
                 ? List.of(new TransferMessage.FoundLinks(page()))
                 : List.of(honest);
     }
 
     private ConfigurationChain chain() {
-        return replicaId.place.membership().chain();
+        return context.environment.membership().chain();
     }
 
     /** A voter has moved to the forger's address. */
     private Configuration invented() {
         Configuration newest = chain().newest();
-        int victim = replicaId.random.pick(newest.voters());
+        int victim = context.random.pick(newest.voters());
         return newest.with(victim, new Member(newest.key(victim).orElseThrow(), "forger:1", true));
     }
 
@@ -73,11 +74,11 @@ final class ForgedLinks implements Misbehaviour {
     private ByteString page() {
         Configuration newest = chain().newest();
         Configuration next = invented();
-        ByteString own = replicaId.place.identity().sign(chain().statement(next));
+        ByteString own = context.environment.identity().sign(chain().statement(next));
         TreeMap<Integer, ByteString> signatures = new TreeMap<>();
-        Signers signers = replicaId.random.pick(Signers.class);
+        Signers signers = context.random.pick(Signers.class);
         if (signers != Signers.NOBODY) {
-            signatures.put(replicaId.number(), own);
+            signatures.put(context.replicaId(), own);
         }
         if (signers == Signers.ALL_VOTERS) {
             newest.voters().forEach(voter -> signatures.put(voter, own));
@@ -100,8 +101,8 @@ final class ForgedLinks implements Misbehaviour {
         if (endorsements < ENDORSEMENTS_MAX && isAboutAChange(envelope)) {
             endorsements++;
             lastOperation = Math.max(lastOperation + 1, Limits.freshOperation(executed));
-            ByteString command = CoreCommands.endorse(replicaId.place.identity().sign(chain().statement(invented())));
-            replicaId.place.request(new EnvelopeSigner(replicaId.place.group(), replicaId.place.identity())
+            ByteString command = CoreCommands.endorse(context.environment.identity().sign(chain().statement(invented())));
+            context.environment.request(new EnvelopeSigner(context.environment.group(), context.environment.identity())
                     .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command))));
         }
     }

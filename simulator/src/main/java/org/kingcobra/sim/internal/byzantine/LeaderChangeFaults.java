@@ -32,8 +32,8 @@ final class LeaderChangeFaults {
     static final class FalseSuspicion implements Misbehaviour {
         private final ReplicaSet spared;
 
-        FalseSuspicion(BehaviourContext replicaId) {
-            spared = replicaId.onceIn(2) ? ReplicaSet.NONE : replicaId.somePeers();
+        FalseSuspicion(BehaviourContext context) {
+            spared = context.onceIn(2) ? ReplicaSet.NONE : context.somePeers();
         }
 
         @Override
@@ -50,15 +50,15 @@ final class LeaderChangeFaults {
         /** Of the certificate of a decision, on the wire. */
         private static final int ACCEPT = 3;
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final Mutation small;
         private final OldLocks oldLocks;
         private Optional<StopDataBodyProto> earlier = Optional.empty();
 
-        FalseStopData(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.small = Mutation.small(replicaId.random);
-            this.oldLocks = new OldLocks(replicaId);
+        FalseStopData(BehaviourContext context) {
+            this.context = context;
+            this.small = Mutation.small(context.random);
+            this.oldLocks = new OldLocks(context);
         }
 
         @Override
@@ -80,7 +80,7 @@ final class LeaderChangeFaults {
                 ByteString changed =
                         changed(body, honest.vote().slot().membership()).toByteString();
                 earlier = Optional.of(body);
-                return replicaId.stopData(honest.vote().slot(), changed);
+                return context.stopData(honest.vote().slot(), changed);
             } catch (InvalidProtocolBufferException e) {
                 return honest;
             }
@@ -88,7 +88,7 @@ final class LeaderChangeFaults {
 
         private StopDataBodyProto changed(StopDataBodyProto honest, long membership) {
             StopDataBodyProto.Builder body = honest.toBuilder();
-            switch (replicaId.random.below(KINDS)) {
+            switch (context.random.below(KINDS)) {
                 case 0 -> body.clearUndecided();
                 case 1 -> body.clear();
                 case 2 -> body.clearExecuted().clearUndecided();
@@ -98,7 +98,7 @@ final class LeaderChangeFaults {
                 case 6, 7 -> oldLocks.putInto(body, membership, Long.MAX_VALUE);
                 default -> claimMore(body);
             }
-            if (replicaId.onceIn(KINDS)) {
+            if (context.onceIn(KINDS)) {
                 small.mutate(body);
             }
             return body.build();
@@ -110,9 +110,9 @@ final class LeaderChangeFaults {
                 long sequence = body.getExecutedList().stream()
                         .mapToLong(decision -> decision.getSlot().getSequence())
                         .reduce(body.getStable().getSlot().getSequence(), Math::max);
-                replicaId
+                context
                         .batches
-                        .any(replicaId.random)
+                        .any(context.random)
                         .map(batch -> signedByItselfAlone(new Slot(membership, 0, sequence + 1), batch.digest()))
                         .ifPresent(lock -> body.addUndecided(MessageCodec.encode(lock)));
             } else {
@@ -122,16 +122,16 @@ final class LeaderChangeFaults {
 
         /** Its own signature in the place of everybody's. */
         private Certificate signedByItselfAlone(Slot slot, Digest digest) {
-            Vote own = replicaId.sign(SignedKind.WRITE, slot, digest);
-            return Certificate.of(IntStream.range(0, replicaId.replicas())
+            Vote own = context.sign(SignedKind.WRITE, slot, digest);
+            return Certificate.of(IntStream.range(0, context.replicas())
                     .mapToObj(signer -> new Vote(own.kind(), slot, digest, signer, own.signature()))
                     .toList());
         }
 
         private void aboutAnotherValue(CertificateProto.Builder certificate) {
-            replicaId
+            context
                     .batches
-                    .any(replicaId.random)
+                    .any(context.random)
                     .ifPresent(batch -> certificate.setDigest(batch.digest().bytes()));
         }
 
@@ -155,17 +155,17 @@ final class LeaderChangeFaults {
             OF_ANOTHER_REGENCY
         }
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final FalseStopData own;
         private final HiddenChoices hidden;
         private Shown shown = Shown.OF_ITS_CHOICE;
         private final TreeMap<Integer, SignedStopData> heard = new TreeMap<>();
         private Optional<Slot> regency = Optional.empty();
 
-        FalseSync(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.own = new FalseStopData(replicaId);
-            this.hidden = new HiddenChoices(replicaId);
+        FalseSync(BehaviourContext context) {
+            this.context = context;
+            this.own = new FalseStopData(context);
+            this.hidden = new HiddenChoices(context);
         }
 
         @Override
@@ -185,8 +185,8 @@ final class LeaderChangeFaults {
             if (message instanceof Message.StopData stopData) {
                 keep(stopData.data());
                 boolean isLate = heard.size() > quorum();
-                if (isLate && replicaId.onceIn(2)) {
-                    regency.ifPresent(slot -> replicaId.place.send(replicaId.anyPeer(), ownChoice(slot)));
+                if (isLate && context.onceIn(2)) {
+                    regency.ifPresent(slot -> context.environment.send(context.anyPeer(), ownChoice(slot)));
                 }
             }
         }
@@ -195,7 +195,7 @@ final class LeaderChangeFaults {
             Slot slot = proof.vote().slot();
             if (regency.filter(known -> known.regency() >= slot.regency()).isEmpty()) {
                 regency = Optional.of(slot);
-                shown = replicaId.random.pick(Shown.class);
+                shown = context.random.pick(Shown.class);
                 heard.clear();
             }
             if (regency.filter(slot::equals).isPresent()) {
@@ -205,30 +205,30 @@ final class LeaderChangeFaults {
         }
 
         private int quorum() {
-            return replicaId.place.membership().size().quorum();
+            return context.environment.membership().size().quorum();
         }
 
         private Message ownChoice(Slot slot) {
             List<SignedStopData> chosen = new ArrayList<>(heard.values());
-            chosen.removeIf(proof -> proof.vote().replica() == replicaId.number());
+            chosen.removeIf(proof -> proof.vote().replica() == context.replicaId());
             shuffle(chosen);
             List<SignedStopData> proofs = new ArrayList<>();
             proofs.add(ownProof(slot));
             proofs.addAll(chosen.subList(0, Math.min(chosen.size(), quorum() - 1)));
-            return replicaId.sync(slot, proofs);
+            return context.sync(slot, proofs);
         }
 
         private SignedStopData ownProof(Slot slot) {
-            SignedStopData empty = replicaId.stopData(slot, ByteString.EMPTY);
-            return replicaId.onceIn(2)
+            SignedStopData empty = context.stopData(slot, ByteString.EMPTY);
+            return context.onceIn(2)
                     ? empty
                     : own.falsified(
-                            Optional.ofNullable(heard.get(replicaId.number())).orElse(empty));
+                            Optional.ofNullable(heard.get(context.replicaId())).orElse(empty));
         }
 
         private void shuffle(List<SignedStopData> proofs) {
             for (int i = proofs.size() - 1; i > 0; i--) {
-                Collections.swap(proofs, i, replicaId.random.below(i + 1));
+                Collections.swap(proofs, i, context.random.below(i + 1));
             }
         }
 
@@ -238,16 +238,16 @@ final class LeaderChangeFaults {
             return switch (shown) {
                 case OF_ITS_CHOICE -> List.of(ownChoice(slot));
                 case TOO_FEW -> {
-                    proofs.remove(replicaId.random.below(proofs.size()));
-                    yield List.of(replicaId.sync(slot, proofs));
+                    proofs.remove(context.random.below(proofs.size()));
+                    yield List.of(context.sync(slot, proofs));
                 }
                 case ONE_IN_THE_PLACE_OF_ALL -> {
-                    SignedStopData knowsNothing = replicaId.stopData(slot, ByteString.EMPTY);
-                    yield List.of(replicaId.sync(slot, Collections.nCopies(proofs.size(), knowsNothing)));
+                    SignedStopData knowsNothing = context.stopData(slot, ByteString.EMPTY);
+                    yield List.of(context.sync(slot, Collections.nCopies(proofs.size(), knowsNothing)));
                 }
                 case OF_ANOTHER_REGENCY -> {
                     Slot next = new Slot(slot.membership(), slot.regency() + 1, 0);
-                    yield List.of(replicaId.sync(next, proofs), honest);
+                    yield List.of(context.sync(next, proofs), honest);
                 }
             };
         }
@@ -261,12 +261,12 @@ final class LeaderChangeFaults {
         private static final int SEQUENCES_KEPT = 16;
         private static final int PROPOSALS_KEPT = 256;
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final TreeSet<Long> bound = new TreeSet<>();
         private final Map<Slot, Batch> proposals = new HashMap<>(); // never iterated
 
-        HiddenChoices(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        HiddenChoices(BehaviourContext context) {
+            this.context = context;
         }
 
         void heard(SignedStopData proof) {
@@ -295,9 +295,9 @@ final class LeaderChangeFaults {
                 Slot slot = regency.at(sequence);
                 Batch batch = proposal(slot);
                 Digest digest = batch.digest();
-                said.add(replicaId.propose(slot, batch));
-                said.add(replicaId.cast(SignedKind.WRITE, slot, digest));
-                said.add(replicaId.cast(SignedKind.ACCEPT, slot, digest));
+                said.add(context.propose(slot, batch));
+                said.add(context.cast(SignedKind.WRITE, slot, digest));
+                said.add(context.cast(SignedKind.ACCEPT, slot, digest));
             }
             return said;
         }
@@ -308,9 +308,9 @@ final class LeaderChangeFaults {
             }
             return proposals.computeIfAbsent(
                     slot,
-                    any -> replicaId.onceIn(2)
+                    any -> context.onceIn(2)
                             ? Batch.EMPTY
-                            : replicaId.batches.any(replicaId.random).orElse(Batch.EMPTY));
+                            : context.batches.any(context.random).orElse(Batch.EMPTY));
         }
     }
 
@@ -323,25 +323,25 @@ final class LeaderChangeFaults {
 
         private record Value(Slot slot, Digest digest) {}
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final TreeMap<Long, Certificate> locks = new TreeMap<>();
         /** Votes of others, by seat; looked up, never iterated. */
         private final TreeMap<Long, Map<Value, TreeMap<Integer, Vote>>> writes = new TreeMap<>();
 
-        OldLocks(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        OldLocks(BehaviourContext context) {
+            this.context = context;
         }
 
         void heard(Vote vote) {
             long sequence = vote.slot().sequence();
-            if (vote.kind() != SignedKind.WRITE || replicaId.isOwn(vote) || locks.containsKey(sequence)) {
+            if (vote.kind() != SignedKind.WRITE || context.isOwn(vote) || locks.containsKey(sequence)) {
                 return;
             }
             TreeMap<Integer, Vote> votes = writes.computeIfAbsent(sequence, any -> new HashMap<>())
                     .computeIfAbsent(new Value(vote.slot(), vote.digest()), any -> new TreeMap<>());
             votes.put(vote.replica(), vote);
-            if (votes.size() + 1 >= replicaId.place.membership().size().quorum()) {
-                votes.put(replicaId.number(), replicaId.sign(vote.kind(), vote.slot(), vote.digest()));
+            if (votes.size() + 1 >= context.environment.membership().size().quorum()) {
+                votes.put(context.replicaId(), context.sign(vote.kind(), vote.slot(), vote.digest()));
                 locks.put(sequence, Certificate.of(votes.values()));
                 writes.remove(sequence);
             }

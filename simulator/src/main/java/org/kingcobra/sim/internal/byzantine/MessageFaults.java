@@ -24,57 +24,57 @@ final class MessageFaults {
         private static final List<Long> NUMBERS =
                 List.of(0L, 1L, 2L, 5L, 1_000L, 1L << 32, Long.MAX_VALUE - 1, Long.MAX_VALUE);
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final Mutation mutation;
 
-        Garbage(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.mutation = Mutation.odd(replicaId.random);
+        Garbage(BehaviourContext context) {
+            this.context = context;
+            this.mutation = Mutation.odd(context.random);
         }
 
         @Override
         public void takeInitiative() {
-            noise().ifPresent(message -> replicaId.place.send(replicaId.anyPeer(), message));
-            replicaId
+            noise().ifPresent(message -> context.environment.send(context.anyPeer(), message));
+            context
                     .messages
-                    .any(replicaId.random)
+                    .any(context.random)
                     .flatMap(this::spoilt)
-                    .ifPresent(message -> replicaId.place.send(replicaId.anyPeer(), message));
-            replicaId.place.send(replicaId.anyPeer(), aboutNothing());
+                    .ifPresent(message -> context.environment.send(context.anyPeer(), message));
+            context.environment.send(context.anyPeer(), aboutNothing());
         }
 
         private Optional<Message> noise() {
-            byte[] bytes = new byte[replicaId.random.below(BYTES_MAX)];
+            byte[] bytes = new byte[context.random.below(BYTES_MAX)];
             for (int i = 0; i < bytes.length; i++) {
-                bytes[i] = (byte) replicaId.random.below(256);
+                bytes[i] = (byte) context.random.below(256);
             }
             return MessageCodec.decode(ByteString.copyFrom(bytes));
         }
 
         private Optional<Message> spoilt(Message message) {
             Optional<Message> spoilt = Optional.of(message);
-            for (int change = replicaId.random.below(CHANGES_MAX); change >= 0; change--) {
+            for (int change = context.random.below(CHANGES_MAX); change >= 0; change--) {
                 spoilt = spoilt.flatMap(before -> Mutator.mutated(mutation, before));
             }
-            return spoilt.map(changed -> Mutator.signedAgain(changed, replicaId));
+            return spoilt.map(changed -> Mutator.signedAgain(changed, context));
         }
 
         private Message aboutNothing() {
-            SignedKind kind = replicaId.random.pick(SignedKind.class);
+            SignedKind kind = context.random.pick(SignedKind.class);
             Slot slot = new Slot(number() % 3, number(), number());
             Digest digest =
-                    replicaId.batches.any(replicaId.random).map(Batch::digest).orElse(Digest.ZERO);
+                    context.batches.any(context.random).map(Batch::digest).orElse(Digest.ZERO);
             return switch (kind) {
-                case PROPOSE -> replicaId.propose(slot, Batch.EMPTY);
-                case WRITE, ACCEPT -> replicaId.cast(kind, slot, digest);
-                case STOP -> new Message.Stop(replicaId.sign(kind, slot, Digest.ZERO));
-                case STOP_DATA, SYNC -> replicaId.sync(slot, List.of());
-                case CHECKPOINT -> new Message.Checkpoint(replicaId.sign(kind, slot, digest));
+                case PROPOSE -> context.propose(slot, Batch.EMPTY);
+                case WRITE, ACCEPT -> context.cast(kind, slot, digest);
+                case STOP -> new Message.Stop(context.sign(kind, slot, Digest.ZERO));
+                case STOP_DATA, SYNC -> context.sync(slot, List.of());
+                case CHECKPOINT -> new Message.Checkpoint(context.sign(kind, slot, digest));
             };
         }
 
         private long number() {
-            return replicaId.random.pick(NUMBERS);
+            return context.random.pick(NUMBERS);
         }
     }
 
@@ -82,23 +82,23 @@ final class MessageFaults {
     static final class Mutator implements Misbehaviour {
         private static final int HONEST_BETWEEN = 6;
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final Mutation mutation;
 
-        Mutator(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.mutation = Mutation.small(replicaId.random);
+        Mutator(BehaviourContext context) {
+            this.context = context;
+            this.mutation = Mutation.small(context.random);
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (!replicaId.onceIn(HONEST_BETWEEN)) {
+            if (!context.onceIn(HONEST_BETWEEN)) {
                 return List.of(honest);
             }
-            if (replicaId.onceIn(4)) {
-                return List.of(replicaId.messages.any(replicaId.random).orElse(honest));
+            if (context.onceIn(4)) {
+                return List.of(context.messages.any(context.random).orElse(honest));
             }
-            return mutated(mutation, honest).map(changed -> signedAgain(changed, replicaId)).stream()
+            return mutated(mutation, honest).map(changed -> signedAgain(changed, context)).stream()
                     .toList();
         }
 
@@ -114,10 +114,10 @@ final class MessageFaults {
         }
 
         /** The seat's own statements are signed as they are now, and are about what comes with them. */
-        static Message signedAgain(Message message, BehaviourContext replicaId) {
-            Optional<Vote> own = Votes.in(message).filter(replicaId::isOwn);
+        static Message signedAgain(Message message, BehaviourContext context) {
+            Optional<Vote> own = Votes.in(message).filter(context::isOwn);
             return own.map(vote ->
-                            Votes.replaced(message, replicaId.sign(vote.kind(), vote.slot(), digest(message, vote))))
+                            Votes.replaced(message, context.sign(vote.kind(), vote.slot(), digest(message, vote))))
                     .orElse(message);
         }
 

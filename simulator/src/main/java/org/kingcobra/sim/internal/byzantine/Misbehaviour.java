@@ -34,40 +34,40 @@ import org.kingcobra.sim.internal.byzantine.VoteFaults.OddSignatures;
 /** One way to misbehave. What it does not override is as the honest protocol would have it. */
 interface Misbehaviour {
     /** The catalogue: the implementation of each named behaviour. */
-    static Misbehaviour of(Behaviour behaviour, BehaviourContext replicaId) {
+    static Misbehaviour of(Behaviour behaviour, BehaviourContext context) {
         return switch (behaviour) {
-            case EQUIVOCATOR -> Substitution.equivocating(replicaId);
-            case RECANTING -> new Recantation(replicaId);
-            case HOARDER -> new Hoarding(replicaId);
-            case FORGER -> Substitution.forging(replicaId);
+            case EQUIVOCATOR -> Substitution.equivocating(context);
+            case RECANTING -> new Recantation(context);
+            case HOARDER -> new Hoarding(context);
+            case FORGER -> Substitution.forging(context);
             case SILENT -> new Silence();
             case SILENT_LEADER -> new SilentLeader();
-            case SELECTIVE -> new Selection(replicaId);
-            case SLOW_LEADER -> new SlowLeader(replicaId);
-            case REPLAYER -> new Replay(replicaId);
-            case GARBAGE -> new Garbage(replicaId);
-            case FALSE_STATE -> replicaId.onceIn(2) ? new InventedState(replicaId) : new FalseState(replicaId);
-            case FALSE_STOP_DATA -> new FalseStopData(replicaId);
-            case FALSE_SYNC -> new FalseSync(replicaId);
-            case DOUBLE_VOTER -> new DoubleVote(replicaId);
-            case IMPERSONATOR -> new Impersonation(replicaId);
-            case FALSE_TIME -> new FalseTime(replicaId);
-            case STALE -> new Staleness(replicaId);
-            case TWIN_PROPOSALS -> new TwinProposals(replicaId);
-            case INVALID_SIGNATURES -> new OddSignatures(replicaId);
-            case FALSE_REPLIES -> new FalseReplies(replicaId);
-            case WITHHOLDING -> new Withholding(replicaId);
-            case CENSOR -> Substitution.censoring(replicaId);
-            case MUTATOR -> new Mutator(replicaId);
-            case FALSE_SUSPICION -> new LeaderChangeFaults.FalseSuspicion(replicaId);
-            case CLINGING_LEADER -> new TermFaults.Clinging(replicaId);
-            case USURPER -> new TermFaults.Usurpation(replicaId);
-            case FORGED_LINKS -> new ForgedLinks(replicaId);
-            case FALSE_HINTS -> new RoutingFaults.FalseHints(replicaId);
+            case SELECTIVE -> new Selection(context);
+            case SLOW_LEADER -> new SlowLeader(context);
+            case REPLAYER -> new Replay(context);
+            case GARBAGE -> new Garbage(context);
+            case FALSE_STATE -> context.onceIn(2) ? new InventedState(context) : new FalseState(context);
+            case FALSE_STOP_DATA -> new FalseStopData(context);
+            case FALSE_SYNC -> new FalseSync(context);
+            case DOUBLE_VOTER -> new DoubleVote(context);
+            case IMPERSONATOR -> new Impersonation(context);
+            case FALSE_TIME -> new FalseTime(context);
+            case STALE -> new Staleness(context);
+            case TWIN_PROPOSALS -> new TwinProposals(context);
+            case INVALID_SIGNATURES -> new OddSignatures(context);
+            case FALSE_REPLIES -> new FalseReplies(context);
+            case WITHHOLDING -> new Withholding(context);
+            case CENSOR -> Substitution.censoring(context);
+            case MUTATOR -> new Mutator(context);
+            case FALSE_SUSPICION -> new LeaderChangeFaults.FalseSuspicion(context);
+            case CLINGING_LEADER -> new TermFaults.Clinging(context);
+            case USURPER -> new TermFaults.Usurpation(context);
+            case FORGED_LINKS -> new ForgedLinks(context);
+            case FALSE_HINTS -> new RoutingFaults.FalseHints(context);
             case SILENT_REPLIER -> new RoutingFaults.SilentReplier();
             case UNSIGNED_REPLIES -> new RoutingFaults.UnsignedReplies();
             case DROPS_REQUESTS -> new RoutingFaults.DroppedRequests();
-            case COLLUSION -> Collusion.joined(replicaId);
+            case COLLUSION -> Collusion.joined(context);
         };
     }
 

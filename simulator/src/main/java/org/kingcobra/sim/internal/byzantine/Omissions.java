@@ -17,8 +17,8 @@ final class Omissions {
     static final class Selection implements Misbehaviour {
         private final ReplicaSet victims;
 
-        Selection(BehaviourContext replicaId) {
-            victims = replicaId.somePeers();
+        Selection(BehaviourContext context) {
+            victims = context.somePeers();
         }
 
         @Override
@@ -64,8 +64,8 @@ final class Omissions {
     static final class Withholding implements Misbehaviour {
         private final int victim;
 
-        Withholding(BehaviourContext replicaId) {
-            victim = replicaId.anyPeer();
+        Withholding(BehaviourContext context) {
+            victim = context.anyPeer();
         }
 
         @Override

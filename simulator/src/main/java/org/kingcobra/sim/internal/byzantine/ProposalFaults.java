@@ -28,13 +28,13 @@ final class ProposalFaults {
     static final class Hoarding implements Misbehaviour {
         private static final int PROPOSALS_KEPT = 256;
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final OldLocks hoard;
         private final Map<Slot, Batch> proposals = new HashMap<>(); // never iterated
 
-        Hoarding(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.hoard = new OldLocks(replicaId);
+        Hoarding(BehaviourContext context) {
+            this.context = context;
+            this.hoard = new OldLocks(context);
         }
 
         @Override
@@ -44,13 +44,13 @@ final class ProposalFaults {
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote())) {
+            if (honest instanceof Message.Propose propose && context.isOwn(propose.vote())) {
                 Slot slot = propose.vote().slot();
                 return isNeeded(to)
-                        ? List.of(replicaId.propose(slot, proposal(slot, propose.batch())))
+                        ? List.of(context.propose(slot, proposal(slot, propose.batch())))
                         : BehaviourContext.nothing();
             }
-            if (honest instanceof Message.VoteMessage cast && replicaId.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
+            if (honest instanceof Message.VoteMessage cast && context.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
                 return BehaviourContext.nothing();
             }
             return honest instanceof Message.StopData stopData
@@ -59,8 +59,8 @@ final class ProposalFaults {
         }
 
         private boolean isNeeded(int peer) {
-            int distance = Math.floorMod(peer - replicaId.number(), replicaId.replicas());
-            return distance < replicaId.place.membership().size().quorum();
+            int distance = Math.floorMod(peer - context.replicaId(), context.replicas());
+            return distance < context.environment.membership().size().quorum();
         }
 
         /** Not what the next leader would propose as well. */
@@ -68,15 +68,15 @@ final class ProposalFaults {
             if (proposals.size() > PROPOSALS_KEPT) {
                 proposals.clear();
             }
-            return proposals.computeIfAbsent(slot, any -> Substitution.varied(honest, replicaId));
+            return proposals.computeIfAbsent(slot, any -> Substitution.varied(honest, context));
         }
 
         /** Its votes where it leads, and those that would end what it has a say in. */
         private boolean isKeptBack(Vote vote) {
             Slot slot = vote.slot();
             boolean leads =
-                    replicaId.place.membership().numbered(slot.membership()).leader(slot.regency())
-                            == replicaId.number();
+                    context.environment.membership().numbered(slot.membership()).leader(slot.regency())
+                            == context.replicaId();
             return leads || (vote.kind() == SignedKind.ACCEPT && hoard.isAnother(slot, vote.digest()));
         }
 
@@ -85,7 +85,7 @@ final class ProposalFaults {
                 Slot slot = honest.vote().slot();
                 StopDataBodyProto.Builder body = StopDataBodyProto.parseFrom(honest.body()).toBuilder();
                 hoard.putInto(body, slot.membership(), slot.regency() - 1);
-                return replicaId.stopData(slot, body.build().toByteString());
+                return context.stopData(slot, body.build().toByteString());
             } catch (InvalidProtocolBufferException e) {
                 return honest; // of another behaviour
             }
@@ -99,16 +99,16 @@ final class ProposalFaults {
     static final class Recantation implements Misbehaviour {
         private static final int PROPOSALS_KEPT = 32;
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final TreeMap<Long, Message.Propose> proposed = new TreeMap<>();
 
-        Recantation(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        Recantation(BehaviourContext context) {
+            this.context = context;
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote())) {
+            if (honest instanceof Message.Propose propose && context.isOwn(propose.vote())) {
                 proposed.put(propose.vote().slot().sequence(), propose);
                 if (proposed.size() > PROPOSALS_KEPT) {
                     proposed.pollFirstEntry();
@@ -125,19 +125,19 @@ final class ProposalFaults {
         }
 
         private void tellOtherwise(int to, Message.Propose first) {
-            Batch other = Substitution.varied(first.batch(), replicaId);
-            replicaId.place.send(to, replicaId.propose(first.vote().slot(), other));
+            Batch other = Substitution.varied(first.batch(), context);
+            context.environment.send(to, context.propose(first.vote().slot(), other));
         }
     }
 
     /** Says again what was said before, by whomever, and proposes again what was ordered before. */
     static final class Replay implements Misbehaviour {
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final Substitution proposals;
 
-        Replay(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.proposals = Substitution.replaying(replicaId);
+        Replay(BehaviourContext context) {
+            this.context = context;
+            this.proposals = Substitution.replaying(context);
         }
 
         @Override
@@ -147,11 +147,11 @@ final class ProposalFaults {
 
         @Override
         public void takeInitiative() {
-            replicaId.messages.any(replicaId.random).ifPresent(old -> replicaId.place.send(replicaId.anyPeer(), old));
-            replicaId
+            context.messages.any(context.random).ifPresent(old -> context.environment.send(context.anyPeer(), old));
+            context
                     .envelopes
-                    .any(replicaId.random)
-                    .ifPresent(old -> replicaId.place.send(replicaId.anyPeer(), new Message.Forward(old)));
+                    .any(context.random)
+                    .ifPresent(old -> context.environment.send(context.anyPeer(), new Message.Forward(old)));
         }
     }
 
@@ -175,12 +175,12 @@ final class ProposalFaults {
             FETCHED
         }
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final Form form;
 
-        SlowLeader(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.form = replicaId.random.pick(Form.class);
+        SlowLeader(BehaviourContext context) {
+            this.context = context;
+            this.form = context.random.pick(Form.class);
         }
 
         @Override
@@ -198,20 +198,20 @@ final class ProposalFaults {
         }
 
         private List<Message> late(int to, Message message) {
-            long almostTooLateMicros = replicaId.place.settings().leaderTimeoutMicros() * 9 / 10;
-            replicaId.place.after(almostTooLateMicros, () -> replicaId.place.send(to, message));
+            long almostTooLateMicros = context.environment.settings().leaderTimeoutMicros() * 9 / 10;
+            context.environment.after(almostTooLateMicros, () -> context.environment.send(to, message));
             return BehaviourContext.nothing();
         }
     }
 
     /** Batches under votes for another's digest, as if digests could be made to collide. */
     static final class TwinProposals implements Misbehaviour {
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final ReplicaSet deceived;
 
-        TwinProposals(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            deceived = replicaId.somePeers();
+        TwinProposals(BehaviourContext context) {
+            this.context = context;
+            deceived = context.somePeers();
         }
 
         @Override
@@ -234,16 +234,16 @@ final class ProposalFaults {
 
         /** Another batch, or the same but for one byte of one client's signature, which decides whether all find it valid. */
         private Batch twinOf(Batch batch) {
-            if (!batch.envelopes().isEmpty() && replicaId.random.below(2) == 0) {
+            if (!batch.envelopes().isEmpty() && context.random.below(2) == 0) {
                 return touched(batch);
             }
-            Batch other = replicaId.batches.any(replicaId.random).orElse(Batch.EMPTY);
+            Batch other = context.batches.any(context.random).orElse(Batch.EMPTY);
             return other.equals(batch) ? Batch.EMPTY : other;
         }
 
         private Batch touched(Batch batch) {
             List<ByteString> envelopes = new ArrayList<>(batch.envelopes());
-            int index = replicaId.random.below(envelopes.size());
+            int index = context.random.below(envelopes.size());
             byte[] bytes = envelopes.get(index).toByteArray();
             if (bytes.length > 0) {
                 bytes[bytes.length - 1] ^= 1; // a signature is the end of an envelope

@@ -12,10 +12,10 @@ final class RoutingFaults {
 
     /** Sends a false leader hint in place of each true one, and another one with each request and each answer. */
     static final class FalseHints implements Misbehaviour {
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
 
-        FalseHints(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        FalseHints(BehaviourContext context) {
+            this.context = context;
         }
 
         @Override
@@ -25,21 +25,21 @@ final class RoutingFaults {
 
         @Override
         public void requested(int client, ByteString envelope) {
-            replicaId.place.hint(client, falseHint());
+            context.environment.hint(client, falseHint());
         }
 
         @Override
         public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
-            replicaId.place.hint(client, falseHint());
+            context.environment.hint(client, falseHint());
             return Optional.of(leaf);
         }
 
         private LeaderHint falseHint() {
-            long membership = replicaId.place.membership().id();
+            long membership = context.environment.membership().id();
             return new LeaderHint(
-                    replicaId.random.pick(List.of(membership, membership, membership + 1, Long.MAX_VALUE)),
-                    replicaId.random.pick(List.of(0L, 1L, 2L, -1L, Long.MAX_VALUE)),
-                    replicaId.random.pick(List.of(replicaId.number(), replicaId.anyPeer(), -1, Integer.MAX_VALUE)));
+                    context.random.pick(List.of(membership, membership, membership + 1, Long.MAX_VALUE)),
+                    context.random.pick(List.of(0L, 1L, 2L, -1L, Long.MAX_VALUE)),
+                    context.random.pick(List.of(context.replicaId(), context.anyPeer(), -1, Integer.MAX_VALUE)));
         }
     }
 

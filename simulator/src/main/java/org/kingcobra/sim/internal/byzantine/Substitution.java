@@ -38,47 +38,47 @@ final class Substitution implements Misbehaviour {
         }
     }
 
-    private final BehaviourContext replicaId;
+    private final BehaviourContext context;
     private final UnaryOperator<Batch> other;
     private final boolean equivocates;
     private final Map<Slot, Other> others = new LinkedHashMap<>();
 
-    private Substitution(BehaviourContext replicaId, UnaryOperator<Batch> other, boolean equivocates) {
-        this.replicaId = replicaId;
+    private Substitution(BehaviourContext context, UnaryOperator<Batch> other, boolean equivocates) {
+        this.context = context;
         this.other = other;
         this.equivocates = equivocates;
     }
 
     /** Different batches to different replicas, and every vote for each at once. */
-    static Substitution equivocating(BehaviourContext replicaId) {
-        return new Substitution(replicaId, batch -> varied(batch, replicaId), true);
+    static Substitution equivocating(BehaviourContext context) {
+        return new Substitution(context, batch -> varied(batch, context), true);
     }
 
     /** One envelope is not as its client signed it. */
-    static Substitution forging(BehaviourContext replicaId) {
-        return new Substitution(replicaId, batch -> withForgedEnvelope(batch, replicaId), false);
+    static Substitution forging(BehaviourContext context) {
+        return new Substitution(context, batch -> withForgedEnvelope(batch, context), false);
     }
 
     /** What was ordered before is proposed again, at times beside new envelopes. */
-    static Substitution replaying(BehaviourContext replicaId) {
-        return new Substitution(replicaId, batch -> withOldEnvelopes(batch, replicaId), false);
+    static Substitution replaying(BehaviourContext context) {
+        return new Substitution(context, batch -> withOldEnvelopes(batch, context), false);
     }
 
     /** Nothing of the first client that it saw is ever proposed. */
-    static Substitution censoring(BehaviourContext replicaId) {
+    static Substitution censoring(BehaviourContext context) {
         Censorship censorship = new Censorship();
-        return new Substitution(replicaId, censorship::censored, false);
+        return new Substitution(context, censorship::censored, false);
     }
 
     @Override
     public List<Message> instead(int to, Message honest) {
-        if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote())) {
+        if (honest instanceof Message.Propose propose && context.isOwn(propose.vote())) {
             return proposed(to, propose);
         }
-        if (honest instanceof Message.VoteMessage cast && replicaId.isOwn(cast.vote())) {
+        if (honest instanceof Message.VoteMessage cast && context.isOwn(cast.vote())) {
             Vote vote = cast.vote();
             return List.of(told(to, vote.slot())
-                    .map(made -> replicaId.cast(
+                    .map(made -> context.cast(
                             vote.kind(), vote.slot(), made.batch().digest()))
                     .orElse(honest));
         }
@@ -89,20 +89,20 @@ final class Substitution implements Misbehaviour {
         Slot slot = honest.vote().slot();
         if (!others.containsKey(slot)) {
             Batch substitute = other.apply(honest.batch());
-            ReplicaSet deceived = equivocates ? replicaId.somePeers() : ReplicaSet.ALL;
+            ReplicaSet deceived = equivocates ? context.somePeers() : ReplicaSet.ALL;
             others.put(slot, new Other(substitute, deceived, ReplicaSet.NONE));
             if (others.size() > SLOTS_KEPT) {
                 others.remove(others.keySet().iterator().next());
             }
         }
-        others.computeIfPresent(slot, (any, made) -> made.tell(to, equivocates && replicaId.onceIn(2)));
+        others.computeIfPresent(slot, (any, made) -> made.tell(to, equivocates && context.onceIn(2)));
         Batch told = told(to, slot).map(Other::batch).orElse(honest.batch());
-        Message proposal = replicaId.propose(slot, told);
+        Message proposal = context.propose(slot, told);
         return equivocates
                 ? List.of(
                         proposal,
-                        replicaId.cast(SignedKind.WRITE, slot, told.digest()),
-                        replicaId.cast(SignedKind.ACCEPT, slot, told.digest()))
+                        context.cast(SignedKind.WRITE, slot, told.digest()),
+                        context.cast(SignedKind.ACCEPT, slot, told.digest()))
                 : List.of(proposal);
     }
 
@@ -112,15 +112,15 @@ final class Substitution implements Misbehaviour {
     }
 
     /** Another one that looks as good. */
-    static Batch varied(Batch honest, BehaviourContext replicaId) {
+    static Batch varied(Batch honest, BehaviourContext context) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
-        switch (replicaId.random.below(4)) {
+        switch (context.random.below(4)) {
             case 0 -> envelopes.clear();
             case 1 -> Collections.reverse(envelopes);
             case 2 ->
-                replicaId
+                context
                         .envelopes
-                        .any(replicaId.random)
+                        .any(context.random)
                         .filter(old -> !envelopes.contains(old))
                         .ifPresent(envelopes::add);
             default -> envelopes.stream().findFirst().ifPresent(envelopes::remove);
@@ -129,22 +129,22 @@ final class Substitution implements Misbehaviour {
         return varied.equals(honest) ? Batch.EMPTY : varied;
     }
 
-    private static Batch withForgedEnvelope(Batch honest, BehaviourContext replicaId) {
+    private static Batch withForgedEnvelope(Batch honest, BehaviourContext context) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
-        int at = envelopes.isEmpty() ? 0 : replicaId.random.below(envelopes.size());
+        int at = envelopes.isEmpty() ? 0 : context.random.below(envelopes.size());
         ByteString genuine = envelopes.isEmpty() ? ByteString.EMPTY : envelopes.remove(at);
-        envelopes.add(at, Forgery.of(genuine, replicaId));
+        envelopes.add(at, Forgery.of(genuine, context));
         return Batch.of(envelopes);
     }
 
-    private static Batch withOldEnvelopes(Batch honest, BehaviourContext replicaId) {
-        if (replicaId.onceIn(2)) {
-            return replicaId.batches.any(replicaId.random).orElse(honest);
+    private static Batch withOldEnvelopes(Batch honest, BehaviourContext context) {
+        if (context.onceIn(2)) {
+            return context.batches.any(context.random).orElse(honest);
         }
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
-        replicaId
+        context
                 .envelopes
-                .any(replicaId.random)
+                .any(context.random)
                 .filter(old -> !envelopes.contains(old))
                 .ifPresent(envelopes::add);
         return Batch.of(envelopes);
@@ -183,20 +183,20 @@ final class Substitution implements Misbehaviour {
         private Forgery() {}
 
         /** Like a genuine one, with another signature, another operation, another client, or the faulty replica's own signature. */
-        static ByteString of(ByteString genuine, BehaviourContext replicaId) {
+        static ByteString of(ByteString genuine, BehaviourContext context) {
             try {
                 SignedEnvelope envelope = SignedEnvelope.parseFrom(genuine);
-                return forged(envelope, replicaId).toByteString();
+                return forged(envelope, context).toByteString();
             } catch (InvalidProtocolBufferException e) {
                 return genuine;
             }
         }
 
-        private static SignedEnvelope forged(SignedEnvelope genuine, BehaviourContext replicaId)
+        private static SignedEnvelope forged(SignedEnvelope genuine, BehaviourContext context)
                 throws InvalidProtocolBufferException {
             SignedEnvelope.Builder forged = genuine.toBuilder();
             EnvelopeBody.Builder body = EnvelopeBody.parseFrom(genuine.getBody()).toBuilder();
-            switch (replicaId.random.below(5)) {
+            switch (context.random.below(5)) {
                 case 0 -> forged.setSignature(ByteString.copyFrom(new byte[SIGNATURE_BYTES]));
                 case 1 -> forged.clearSignature();
                 case 2 -> forged.setBody(stolen(body).build().toByteString());
@@ -206,7 +206,7 @@ final class Substitution implements Misbehaviour {
                             .toByteString());
                 default ->
                     forged.setBody(
-                            body.setClient(replicaId.place.identity().id().key())
+                            body.setClient(context.environment.identity().id().key())
                                     .build()
                                     .toByteString());
             }

@@ -15,17 +15,17 @@ final class TermFaults {
 
     /** Never sends STOP or SUSPECT. When it should have handed over, it goes on with empty batches until a peer has moved on. */
     static final class Clinging implements Misbehaviour {
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private Optional<Slot> lastProposed = Optional.empty();
         private boolean isOverdue;
 
-        Clinging(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        Clinging(BehaviourContext context) {
+            this.context = context;
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote()) && !isOverdue) {
+            if (honest instanceof Message.Propose propose && context.isOwn(propose.vote()) && !isOverdue) {
                 lastProposed = Optional.of(propose.vote().slot());
             } else if (honest instanceof Message.Stop) {
                 isOverdue = lastProposed.isPresent();
@@ -52,31 +52,31 @@ final class TermFaults {
         public void takeInitiative() {
             if (isOverdue) {
                 lastProposed = lastProposed.map(slot -> slot.at(slot.sequence() + 1));
-                lastProposed.ifPresent(slot -> replicaId.sendToAll(replicaId.propose(slot, Batch.EMPTY)));
+                lastProposed.ifPresent(slot -> context.sendToAll(context.propose(slot, Batch.EMPTY)));
             }
         }
     }
 
     /** Adds to each STATUS a SUSPECT, a STOP and a PROPOSE for the next regency that it would lead. */
     static final class Usurpation implements Misbehaviour {
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
 
-        Usurpation(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        Usurpation(BehaviourContext context) {
+            this.context = context;
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
             if (honest instanceof Message.Status status) {
-                Membership membership = replicaId.place.membership().numbered(status.membership());
+                Membership membership = context.environment.membership().numbered(status.membership());
                 for (int ahead = 1; ahead <= membership.size().n(); ahead++) {
                     Slot wanted = membership.slot(status.regency() + ahead, 0);
-                    if (membership.leader(wanted.regency()) == replicaId.number()) {
+                    if (membership.leader(wanted.regency()) == context.replicaId()) {
                         return List.of(
                                 honest,
                                 new Message.Suspect(wanted.membership(), wanted.regency() - 1),
-                                new Message.Stop(replicaId.sign(SignedKind.STOP, wanted, Digest.ZERO)),
-                                replicaId.propose(wanted.at(status.executed() + 1), Batch.EMPTY));
+                                new Message.Stop(context.sign(SignedKind.STOP, wanted, Digest.ZERO)),
+                                context.propose(wanted.at(status.executed() + 1), Batch.EMPTY));
                     }
                 }
             }

@@ -41,16 +41,16 @@ final class TransferFaults {
             NONE_THAT_WAS
         }
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final Mutation small;
         private final Recent<Certificate> checkpoints = new Recent<>(8);
         /** A replica that asks again is to hear the same. */
         private final Named named;
 
-        FalseState(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.small = Mutation.small(replicaId.random);
-            this.named = replicaId.random.pick(Named.class);
+        FalseState(BehaviourContext context) {
+            this.context = context;
+            this.small = Mutation.small(context.random);
+            this.named = context.random.pick(Named.class);
         }
 
         @Override
@@ -80,10 +80,10 @@ final class TransferFaults {
             if (honest instanceof TransferMessage.FoundFile found) {
                 return List.of(new TransferMessage.FoundFile(found.root(), falseBytes(found.bytes())));
             }
-            if (honest instanceof TransferMessage.FoundChunk found && replicaId.onceIn(4)) {
+            if (honest instanceof TransferMessage.FoundChunk found && context.onceIn(4)) {
                 return List.of(new TransferMessage.Gone(found.sequence()));
             }
-            if (honest instanceof TransferMessage.FoundChunk found && replicaId.onceIn(2)) {
+            if (honest instanceof TransferMessage.FoundChunk found && context.onceIn(2)) {
                 return List.of(
                         new TransferMessage.FoundChunk(found.sequence(), found.index(), falseBytes(found.bytes())));
             }
@@ -91,7 +91,7 @@ final class TransferFaults {
         }
 
         private TransferMessage other() {
-            Optional<Certificate> known = checkpoints.any(replicaId.random);
+            Optional<Certificate> known = checkpoints.any(context.random);
             return new TransferMessage.NewestCheckpoint(
                     named == Named.NONE_THAT_WAS ? known.map(this::thatNeverWas) : known);
         }
@@ -100,8 +100,8 @@ final class TransferFaults {
         private Certificate thatNeverWas(Certificate checkpoint) {
             Slot slot = checkpoint.slot();
             long sequence = slot.sequence()
-                    + (1 + replicaId.random.below(4))
-                            * (long) replicaId.place.settings().checkpointInterval();
+                    + (1 + context.random.below(4))
+                            * (long) context.environment.settings().checkpointInterval();
             return new Certificate(
                     checkpoint.kind(),
                     new Slot(slot.membership(), slot.regency(), sequence),
@@ -112,39 +112,39 @@ final class TransferFaults {
         private Manifest falseManifest(Manifest honest) {
             List<Digest> digests = new ArrayList<>(honest.digests());
             int pages = honest.pages();
-            if (digests.isEmpty() || replicaId.onceIn(4)) {
+            if (digests.isEmpty() || context.onceIn(4)) {
                 digests.add(Digest.ZERO);
                 pages++;
-            } else if (replicaId.onceIn(3) && digests.size() > 1) {
-                digests.remove(replicaId.random.below(digests.size()));
-            } else if (replicaId.onceIn(2)) {
-                digests.set(replicaId.random.below(digests.size()), Digest.ZERO);
+            } else if (context.onceIn(3) && digests.size() > 1) {
+                digests.remove(context.random.below(digests.size()));
+            } else if (context.onceIn(2)) {
+                digests.set(context.random.below(digests.size()), Digest.ZERO);
             }
             return new Manifest(honest.summary(), pages, digests);
         }
 
         private ByteString falseBytes(ByteString honest) {
-            if (honest.isEmpty() || replicaId.onceIn(4)) {
+            if (honest.isEmpty() || context.onceIn(4)) {
                 return honest.concat(ByteString.copyFromUtf8("more"));
             }
             byte[] changed = honest.toByteArray();
-            changed[replicaId.random.below(changed.length)] ^= 1;
+            changed[context.random.below(changed.length)] ^= 1;
             return ByteString.copyFrom(changed);
         }
 
         /** Gives those who are behind the false hope of an old state. */
         @Override
         public void heard(int from, Message message) {
-            if (message instanceof Message.Status && replicaId.onceIn(2)) {
+            if (message instanceof Message.Status && context.onceIn(2)) {
                 checkpoints
-                        .any(replicaId.random)
-                        .ifPresent(old -> replicaId.place.send(from, new Message.StableCheckpoint(old)));
+                        .any(context.random)
+                        .ifPresent(old -> context.environment.send(from, new Message.StableCheckpoint(old)));
             }
         }
 
         private List<Message> falseDecision(Message.Decided honest) {
             Certificate certificate = honest.certificate();
-            return switch (replicaId.random.below(3)) {
+            return switch (context.random.below(3)) {
                 case 0 -> List.of(new Message.Decided(certificate, falseBatch(honest.batch())));
                 case 1 -> {
                     Batch other = falseBatch(honest.batch());
@@ -159,10 +159,10 @@ final class TransferFaults {
 
         private Batch falseBatch(Batch batch) {
             List<ByteString> envelopes = new ArrayList<>(batch.envelopes());
-            if (envelopes.isEmpty() || replicaId.onceIn(2)) {
-                replicaId.envelopes.any(replicaId.random).ifPresent(envelopes::add);
+            if (envelopes.isEmpty() || context.onceIn(2)) {
+                context.envelopes.any(context.random).ifPresent(envelopes::add);
             } else {
-                envelopes.set(0, Forgery.of(envelopes.get(0), replicaId));
+                envelopes.set(0, Forgery.of(envelopes.get(0), context));
             }
             return Batch.of(envelopes);
         }
@@ -183,13 +183,13 @@ final class TransferFaults {
             HIGHER_SEQUENCE
         }
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final Shown shown;
         private final TreeMap<Long, Snapshot> invented = new TreeMap<>();
 
-        InventedState(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.shown = replicaId.random.pick(List.of(Shown.values()));
+        InventedState(BehaviourContext context) {
+            this.context = context;
+            this.shown = context.random.pick(List.of(Shown.values()));
         }
 
         @Override
@@ -233,17 +233,17 @@ final class TransferFaults {
         }
 
         private void answer(int to, TransferMessage answer) {
-            replicaId.place.send(to, answer);
+            context.environment.send(to, answer);
         }
 
         /** The same to everybody who asks. */
         private Optional<Certificate> claim(Certificate signed) {
             long ahead =
-                    shown == Shown.HIGHER_SEQUENCE ? replicaId.place.settings().checkpointInterval() : 0;
+                    shown == Shown.HIGHER_SEQUENCE ? context.environment.settings().checkpointInterval() : 0;
             long sequence = signed.sequence() + ahead;
             if (!invented.containsKey(sequence)) {
-                replicaId
-                        .place
+                context
+                        .environment
                         .state()
                         .flatMap(state -> invent(state, signed, sequence))
                         .ifPresent(this::keep);
@@ -290,13 +290,13 @@ final class TransferFaults {
     static final class Staleness implements Misbehaviour {
         private static final long FAR = 1L << 40;
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final ReplicaSet late;
         private final Map<ByteString, ReadResponse> reads = new HashMap<>(); // never iterated
 
-        Staleness(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            this.late = replicaId.somePeers();
+        Staleness(BehaviourContext context) {
+            this.context = context;
+            this.late = context.somePeers();
         }
 
         @Override
@@ -307,7 +307,7 @@ final class TransferFaults {
                 return BehaviourContext.nothing();
             }
             return honest instanceof Message.Status status
-                    ? List.of(replicaId.onceIn(2) ? old(status) : ahead(status))
+                    ? List.of(context.onceIn(2) ? old(status) : ahead(status))
                     : List.of(honest);
         }
 
@@ -323,7 +323,7 @@ final class TransferFaults {
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             ReadResponse old = reads.computeIfAbsent(query, unused -> honest);
-            long executed = replicaId.onceIn(2) ? FAR : old.mark().executed();
+            long executed = context.onceIn(2) ? FAR : old.mark().executed();
             ReadMark mark = new ReadMark(honest.mark().membership(), old.mark().accepted(), executed);
             return Optional.of(new ReadResponse(mark, old.digest(), old.result()));
         }
@@ -331,10 +331,10 @@ final class TransferFaults {
         @Override
         public void takeInitiative() {
             Message.Status beginner =
-                    new Message.Status(replicaId.place.membership().id(), 0, false, 0, 0, 0);
-            replicaId.place.send(replicaId.anyPeer(), beginner);
-            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.AskManifest(0));
-            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.AskChunk(FAR, -1));
+                    new Message.Status(context.environment.membership().id(), 0, false, 0, 0, 0);
+            context.environment.send(context.anyPeer(), beginner);
+            context.environment.send(context.anyPeer(), new TransferMessage.AskManifest(0));
+            context.environment.send(context.anyPeer(), new TransferMessage.AskChunk(FAR, -1));
         }
     }
 }

@@ -17,28 +17,28 @@ final class VoteFaults {
 
     /** Votes for two values at once, in the one order or the other, and accepts whatever it writes. */
     static final class DoubleVote implements Misbehaviour {
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
 
-        DoubleVote(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        DoubleVote(BehaviourContext context) {
+            this.context = context;
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (!(honest instanceof Message.VoteMessage cast) || !replicaId.isOwn(cast.vote())) {
+            if (!(honest instanceof Message.VoteMessage cast) || !context.isOwn(cast.vote())) {
                 return List.of(honest);
             }
             Vote vote = cast.vote();
             Digest otherValue = otherThan(vote.digest());
-            Message second = replicaId.cast(vote.kind(), vote.slot(), otherValue);
-            Message acceptedToo = replicaId.cast(SignedKind.ACCEPT, vote.slot(), vote.digest());
-            return replicaId.onceIn(2) ? List.of(second, honest) : List.of(honest, second, acceptedToo);
+            Message second = context.cast(vote.kind(), vote.slot(), otherValue);
+            Message acceptedToo = context.cast(SignedKind.ACCEPT, vote.slot(), vote.digest());
+            return context.onceIn(2) ? List.of(second, honest) : List.of(honest, second, acceptedToo);
         }
 
         private Digest otherThan(Digest value) {
-            return replicaId
+            return context
                     .batches
-                    .any(replicaId.random)
+                    .any(context.random)
                     .map(Batch::digest)
                     .filter(seen -> !seen.equals(value))
                     .orElse(value.equals(Batch.EMPTY.digest()) ? Digest.ZERO : Batch.EMPTY.digest());
@@ -49,39 +49,39 @@ final class VoteFaults {
     static final class Impersonation implements Misbehaviour {
         private static final int SIGNATURE_BYTES = 64;
 
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
 
-        Impersonation(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
+        Impersonation(BehaviourContext context) {
+            this.context = context;
         }
 
         @Override
         public void heard(int from, Message message) {
             Votes.in(message)
-                    .filter(vote -> replicaId.onceIn(4))
+                    .filter(vote -> context.onceIn(4))
                     .ifPresent(
-                            vote -> replicaId.place.send(replicaId.anyPeer(), Votes.replaced(message, misused(vote))));
+                            vote -> context.environment.send(context.anyPeer(), Votes.replaced(message, misused(vote))));
         }
 
         /** Now and then it votes in the name of every replica, which would be a quorum if its link vouched for them. */
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (!(honest instanceof Message.VoteMessage own) || !replicaId.onceIn(4)) {
+            if (!(honest instanceof Message.VoteMessage own) || !context.onceIn(4)) {
                 return List.of(honest);
             }
-            return IntStream.range(0, replicaId.replicas())
+            return IntStream.range(0, context.replicas())
                     .<Message>mapToObj(name -> new Message.VoteMessage(underTheNameOf(name, own.vote())))
                     .toList();
         }
 
         private Vote misused(Vote said) {
             Slot slot = said.slot();
-            return switch (replicaId.random.below(6)) {
-                case 0 -> new Vote(said.kind(), slot, said.digest(), replicaId.anyPeer(), said.signature());
+            return switch (context.random.below(6)) {
+                case 0 -> new Vote(said.kind(), slot, said.digest(), context.anyPeer(), said.signature());
                 case 1 -> new Vote(otherKind(said.kind()), slot, said.digest(), said.replica(), said.signature());
                 case 2 -> new Vote(said.kind(), shifted(slot), said.digest(), said.replica(), said.signature());
                 case 3 -> new Vote(said.kind(), slot, otherValue(), said.replica(), said.signature());
-                case 4 -> underTheNameOf(said.replica(), replicaId.sign(said.kind(), slot, otherValue()));
+                case 4 -> underTheNameOf(said.replica(), context.sign(said.kind(), slot, otherValue()));
                 default ->
                     new Vote(
                             said.kind(),
@@ -101,7 +101,7 @@ final class VoteFaults {
         }
 
         private Slot shifted(Slot slot) {
-            return switch (replicaId.random.below(3)) {
+            return switch (context.random.below(3)) {
                 case 0 -> new Slot(slot.membership() + 1, slot.regency(), slot.sequence());
                 case 1 -> new Slot(slot.membership(), slot.regency() + 1, slot.sequence());
                 default -> new Slot(slot.membership(), slot.regency(), slot.sequence() + 1);
@@ -109,7 +109,7 @@ final class VoteFaults {
         }
 
         private Digest otherValue() {
-            return replicaId.batches.any(replicaId.random).map(Batch::digest).orElse(Digest.ZERO);
+            return context.batches.any(context.random).map(Batch::digest).orElse(Digest.ZERO);
         }
     }
 
@@ -118,19 +118,19 @@ final class VoteFaults {
      * all (docs/PROTOCOL.md, rule 3); where its tests look for disagreement is {@code SignatureRuleTest} of bft-core.
      */
     static final class OddSignatures implements Misbehaviour {
-        private final BehaviourContext replicaId;
+        private final BehaviourContext context;
         private final ReplicaSet deceived;
 
-        OddSignatures(BehaviourContext replicaId) {
-            this.replicaId = replicaId;
-            deceived = replicaId.somePeers();
+        OddSignatures(BehaviourContext context) {
+            this.context = context;
+            deceived = context.somePeers();
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
             if (deceived.has(to)) {
                 return List.of(Votes.in(honest)
-                        .filter(replicaId::isOwn)
+                        .filter(context::isOwn)
                         .map(vote -> Votes.replaced(honest, withInvalidSignature(vote)))
                         .orElse(honest));
             }

@@ -36,10 +36,10 @@ final class Accountability {
     /** I10: nobody honest is ever accused, whatever it has forgotten, and what accuses somebody convinces strangers. */
     static final class Accuracy implements Check {
         private final SignedEnvelopes asked;
-        private final Facts facts;
+        private final RunContext facts;
         private final Violations findings;
 
-        Accuracy(SignedEnvelopes asked, Facts facts, Violations findings) {
+        Accuracy(SignedEnvelopes asked, RunContext facts, Violations findings) {
             this.asked = asked;
             this.facts = facts;
             this.findings = findings;
@@ -141,13 +141,13 @@ final class Accountability {
 
         private record Owed(Question question, int replica) {}
 
-        private final Facts facts;
+        private final RunContext facts;
         private final Violations findings;
         private final Map<Question, Answers> questions = new HashMap<>(); // never iterated
         private final LinkedHashMap<Owed, Violation> owed = new LinkedHashMap<>();
         private final Set<Owed> blamed = new HashSet<>(); // never iterated
 
-        Blame(Facts facts, Violations findings) {
+        Blame(RunContext facts, Violations findings) {
             this.facts = facts;
             this.findings = findings;
         }
@@ -192,7 +192,7 @@ final class Accountability {
                 }
             }));
             List<Place> truths = signers.entrySet().stream()
-                    .filter(place -> place.getValue().size() > Facts.faultyMax(newest.voters()))
+                    .filter(place -> place.getValue().size() > RunContext.faultyMax(newest.voters()))
                     .map(Map.Entry::getKey)
                     .toList();
             if (truths.size() == 1) {

@@ -87,7 +87,7 @@ final class AgreedClock implements Check {
         latest.put(replica, readingMicros);
         long reached = latest.values().stream()
                 .sorted(Comparator.reverseOrder())
-                .skip(Facts.faultyMax(current.voters()))
+                .skip(RunContext.faultyMax(current.voters()))
                 .findFirst()
                 .orElse(Long.MIN_VALUE);
         boolean advances = reached > nowMicros;

@@ -212,11 +212,11 @@ final class Agreement implements Check {
      * deterministic has brought one to that, it is given the quorum's before the end (I9).
      */
     static final class Repair implements Check {
-        private final Facts facts;
+        private final RunContext facts;
         private final Violations findings;
         private final TreeMap<Integer, Long> divergedAt = new TreeMap<>();
 
-        Repair(Facts facts, Violations findings) {
+        Repair(RunContext facts, Violations findings) {
             this.facts = facts;
             this.findings = findings;
         }

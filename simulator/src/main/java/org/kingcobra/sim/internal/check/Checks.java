@@ -60,7 +60,7 @@ public final class Checks implements Check {
         }
     };
 
-    private final Facts facts;
+    private final RunContext facts;
     private final Violations findings = new Violations();
     private final SignedEnvelopes asked = new SignedEnvelopes();
 
@@ -71,7 +71,7 @@ public final class Checks implements Check {
      * @param tags of the services that are mounted
      * @param further invariants of the workload's own, which report to the findings that they are given
      */
-    public Checks(Facts facts, Set<Integer> tags, Model model, BiFunction<Violations, Order, List<Check>> further) {
+    public Checks(RunContext facts, Set<Integer> tags, Model model, BiFunction<Violations, Order, List<Check>> further) {
         this.facts = facts;
         History history = new History();
         AgreedClock clock = new AgreedClock(facts.chain().newest(), findings);
@@ -91,14 +91,14 @@ public final class Checks implements Check {
                 .add(new Accuracy(asked, facts, findings))
                 .add(new SignedVotes(facts::isAccountable, findings::add))
                 .add(new Completeness(facts, findings))
-                .add(new Justice(facts, findings))
+                .add(new ConvictionCheck(facts, findings))
                 .add(new Blame(facts, findings))
-                .add(new Bounds(facts, findings))
+                .add(new MemoryBounds(facts, findings))
                 .add(new DiskBounds(facts, findings))
                 .add(new Repair(facts, findings))
-                .add(new Promises(facts, findings))
-                .add(new CommonRules(facts, findings))
-                .add(new Punctuality(facts, findings))
+                .add(new VoteSafetyCheck(facts, findings))
+                .add(new VoterConsistencyCheck(facts, findings))
+                .add(new LeaderTimeoutCheck(facts, findings))
                 .addAll(further.apply(findings, reexecution))
                 .build();
         EVENTS.forEach(event -> listeners.put(event, new ArrayList<>()));

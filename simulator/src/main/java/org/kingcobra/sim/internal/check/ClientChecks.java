@@ -40,11 +40,11 @@ final class ClientChecks {
     /** I8: what a client was told of is, in the end, in the state of every correct replica that runs, whatever crashed. */
     static final class Permanence implements Check {
         private final Reexecution reexecution;
-        private final Facts facts;
+        private final RunContext facts;
         private final Violations findings;
         private final List<Answered> answers = new ArrayList<>();
 
-        Permanence(Reexecution reexecution, Facts facts, Violations findings) {
+        Permanence(Reexecution reexecution, RunContext facts, Violations findings) {
             this.reexecution = reexecution;
             this.facts = facts;
             this.findings = findings;
@@ -60,10 +60,10 @@ final class ClientChecks {
             long last = 0;
             for (Answered answer : answers) {
 
-                Optional<Windows.Taken> taken = reexecution
+                Optional<ModelClientTable.Taken> taken = reexecution
                         .windows()
                         .taken(answer.operation(answer.replies().size() - 1));
-                last = Math.max(last, taken.map(Windows.Taken::sequence).orElse(0L));
+                last = Math.max(last, taken.map(ModelClientTable.Taken::sequence).orElse(0L));
             }
             for (Standing standing : event.replicas()) {
                 long executed = standing.host().map(host -> host.sequence()).orElse(Long.MAX_VALUE);
@@ -133,7 +133,7 @@ final class ClientChecks {
         private void addOperations(Answered answer, List<Ended> to) {
             for (int i = 0; i < answer.replies().size(); i++) {
                 OperationId id = answer.operation(i);
-                Optional<Windows.Taken> taken = reexecution.windows().taken(id);
+                Optional<ModelClientTable.Taken> taken = reexecution.windows().taken(id);
                 Optional<Long> asked = Optional.ofNullable(askedMicros.get(id));
                 if (taken.isPresent() && asked.isPresent()) {
                     to.add(new Ended(

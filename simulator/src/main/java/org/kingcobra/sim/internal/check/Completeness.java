@@ -52,11 +52,11 @@ final class Completeness implements Check {
         }
     }
 
-    private final Facts facts;
+    private final RunContext facts;
     private final Violations findings;
     private final List<Ears> seats;
 
-    Completeness(Facts facts, Violations findings) {
+    Completeness(RunContext facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
         this.seats = Stream.generate(Ears::new).limit(facts.replicas()).collect(Collectors.toList());

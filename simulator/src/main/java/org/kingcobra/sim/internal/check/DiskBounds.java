@@ -92,11 +92,11 @@ final class DiskBounds implements Check {
         }
     }
 
-    private final Facts facts;
+    private final RunContext facts;
     private final Violations findings;
     private final List<Seat> seats;
 
-    DiskBounds(Facts facts, Violations findings) {
+    DiskBounds(RunContext facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
         this.seats = Stream.generate(Seat::new).limit(facts.replicas()).toList();
@@ -172,7 +172,7 @@ final class DiskBounds implements Check {
         long records = sequences * (2 * here.regencies() + 2) + 3 * here.regencies() + openings;
         long logged = records * (disk.largestWrite("log-") + disk.largestWrite("marks-"));
         long snapshot = disk.largestFile("snapshot-") + 2L * disk.largestFile("pages-");
-        long segments = openings + logged / Facts.SEGMENT_BYTES;
+        long segments = openings + logged / RunContext.SEGMENT_BYTES;
         return new DiskUse(
                 logged + checkpoints * snapshot + disk.largestFile("first-"),
                 (int) (2 * segments + 2 * checkpoints + PAGE_FILES + TOKENS),
@@ -182,8 +182,8 @@ final class DiskBounds implements Check {
     /** The current ring, and one for each divergence that has left a note.  */
     private static DiskUse allowedRing(SimDisk disk) {
         int notes = disk.largestFile("diverged-") > 0 ? VoteRing.KEPT_RINGS : 0;
-        int files = (1 + notes) * Facts.RING.files();
-        long fileBytes = Math.max(Facts.RING.fileBytes(), disk.largestWrite("votes-"));
+        int files = (1 + notes) * RunContext.RING.files();
+        long fileBytes = Math.max(RunContext.RING.fileBytes(), disk.largestWrite("votes-"));
         return new DiskUse(files * fileBytes + (long) notes * disk.largestFile("diverged-"), files + notes, 0);
     }
 

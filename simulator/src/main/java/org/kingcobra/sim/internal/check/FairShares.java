@@ -40,15 +40,15 @@ public final class FairShares implements Check {
         }
     }
 
-    private final Facts facts;
-    private final CalmPeriod calm;
+    private final RunContext facts;
+    private final FaultFreePeriod calm;
     private final Violations findings;
     private final Set<ClientId> keys = new HashSet<>(); // never iterated
     private final Map<ClientId, Waiting> clients = new TreeMap<>();
     private long sequence;
     private long batchStepsMax;
 
-    public FairShares(Facts facts, CalmPeriod calm, Violations findings) {
+    public FairShares(RunContext facts, FaultFreePeriod calm, Violations findings) {
         this.facts = facts;
         this.calm = calm;
         this.findings = findings;
@@ -77,7 +77,7 @@ public final class FairShares implements Check {
             return;
         }
         sequence = event.sequence();
-        batchStepsMax = Math.max(batchStepsMax, CalmPeriod.steps(event.execution()));
+        batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(event.execution()));
         clients.values().forEach(client -> judge(event.atMicros(), client));
         for (Execution.Answer leaf : event.execution().leaves()) {
             leaf.client()

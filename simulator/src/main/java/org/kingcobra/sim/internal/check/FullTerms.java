@@ -8,8 +8,8 @@ import org.kingcobra.sim.check.Violations;
 
 /** I25: with timely links and no faulty replica, no leader is replaced before its term ends, whatever the clients send. */
 public final class FullTerms implements Check {
-    private final Facts facts;
-    private final CalmPeriod calm;
+    private final RunContext facts;
+    private final FaultFreePeriod calm;
     private final Violations findings;
     private long batchStepsMax;
     private long regency;
@@ -17,7 +17,7 @@ public final class FullTerms implements Check {
     /** When the leader sent its SYNC. No replica's term begins earlier. */
     private long sinceMicros;
 
-    public FullTerms(Facts facts, CalmPeriod calm, Violations findings) {
+    public FullTerms(RunContext facts, FaultFreePeriod calm, Violations findings) {
         this.facts = facts;
         this.calm = calm;
         this.findings = findings;
@@ -25,7 +25,7 @@ public final class FullTerms implements Check {
 
     @Override
     public void executed(Executed event) {
-        batchStepsMax = Math.max(batchStepsMax, CalmPeriod.steps(event.execution()));
+        batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(event.execution()));
     }
 
     @Override

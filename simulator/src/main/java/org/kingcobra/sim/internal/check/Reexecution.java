@@ -35,7 +35,7 @@ import org.kingcobra.sim.internal.check.Agreement.Divergence;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 
 /**
- * I2, I3 and the replicas' half of I6: executes the group's history once more, in order, by the plain rules of {@link Windows} and
+ * I2, I3 and the replicas' half of I6: executes the group's history once more, in order, by the plain rules of {@link ModelClientTable} and
  * the workload's {@link Model}, and compares every answer. Stops at the first that differs, since all later ones may.
  */
 final class Reexecution implements Check, Order {
@@ -53,7 +53,7 @@ final class Reexecution implements Check, Order {
     private final History history;
     private final Services services;
     private final Violations findings;
-    private final Windows windows;
+    private final ModelClientTable windows;
     private Optional<Violation> suspicion = Optional.empty();
     private boolean stopped;
 
@@ -62,11 +62,11 @@ final class Reexecution implements Check, Order {
         this.history = history;
         this.services = services;
         this.findings = findings;
-        this.windows = new Windows(services.rules(), services.clock()::isSeated);
+        this.windows = new ModelClientTable(services.rules(), services.clock()::isSeated);
     }
 
     /** What the operations came to, so far. */
-    Windows windows() {
+    ModelClientTable windows() {
         return windows;
     }
 

@@ -25,14 +25,14 @@ final class ByzantineClient {
     private static final int GARBAGE_BYTES_MAX = 300;
     private static final int GAP_MAX = 50;
 
-    private final GroupWorld world;
+    private final ClientEnvironment world;
     private final SimClient.Role role;
     private final List<ByteString> old = new ArrayList<>();
     private Optional<ClientFaultKind> current = Optional.empty();
     /** The instance under which it signs at the moment. */
     private long instance;
 
-    ByzantineClient(GroupWorld world, SimClient.Role role) {
+    ByzantineClient(ClientEnvironment world, SimClient.Role role) {
         this.world = world;
         this.role = role;
     }

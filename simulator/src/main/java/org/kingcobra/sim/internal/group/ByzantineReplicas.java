@@ -19,9 +19,9 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
-import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Place;
+import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
+import org.kingcobra.sim.internal.byzantine.CollusionPlan;
 import org.kingcobra.sim.internal.byzantine.FalseAnswer;
-import org.kingcobra.sim.internal.byzantine.Plot;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
@@ -31,11 +31,11 @@ final class ByzantineReplicas {
     private final SimGroup group;
     private final TreeMap<Integer, ByzantineReplica> byzantine = new TreeMap<>();
     private final TreeMap<Behaviour, Long> told = new TreeMap<>();
-    private final Plot plot;
+    private final CollusionPlan plan;
 
     ByzantineReplicas(SimGroup group) {
         this.group = group;
-        this.plot = new Plot(group.random("plot"));
+        this.plan = new CollusionPlan(group.random("plot"));
     }
 
     /** How often each behaviour took effect. */
@@ -51,18 +51,18 @@ final class ByzantineReplicas {
     }
 
     private ByzantineReplica seated(int replicaId) {
-        ByzantineReplica faulty = new ByzantineReplica(new SeatInGroup(replicaId));
-        group.network().tap(replicaId, new Mouth(replicaId, faulty));
+        ByzantineReplica faulty = new ByzantineReplica(new SimEnvironment(replicaId));
+        group.network().tap(replicaId, new ByzantineTap(replicaId, faulty));
         return faulty;
     }
 
     /** What leaves the node goes through the faulty replica. */
-    private final class Mouth implements SimNetwork.Tap<SimMessage> {
+    private final class ByzantineTap implements SimNetwork.Tap<SimMessage> {
         private final int replicaId;
         private final ByzantineReplica faulty;
         private final TreeMap<Integer, SimMessage.Read> asked = new TreeMap<>();
 
-        Mouth(int replicaId, ByzantineReplica faulty) {
+        ByzantineTap(int replicaId, ByzantineReplica faulty) {
             this.replicaId = replicaId;
             this.faulty = faulty;
         }
@@ -106,14 +106,14 @@ final class ByzantineReplicas {
     }
 
     /** What a faulty replica has at hand. */
-    private final class SeatInGroup implements Place {
+    private final class SimEnvironment implements Environment {
         private final int replicaId;
         private final RandomStream random;
         private Optional<Message> latest = Optional.empty();
         private Optional<SimMessage> asRead = Optional.empty();
         private long said;
 
-        SeatInGroup(int replicaId) {
+        SimEnvironment(int replicaId) {
             this.replicaId = replicaId;
             this.random = group.random("byzantine " + replicaId);
         }
@@ -125,7 +125,7 @@ final class ByzantineReplicas {
 
         @Override
         public Membership membership() {
-            return group.parties()
+            return group.identities()
                     .membership()
                     .numbered(group.replica(replicaId)
                             .regency()
@@ -140,12 +140,12 @@ final class ByzantineReplicas {
 
         @Override
         public Digest group() {
-            return group.parties().groupId();
+            return group.identities().groupId();
         }
 
         @Override
         public Identity identity() {
-            return group.parties().replica(replicaId);
+            return group.identities().replica(replicaId);
         }
 
         @Override
@@ -159,8 +159,8 @@ final class ByzantineReplicas {
         }
 
         @Override
-        public Plot plot() {
-            return plot;
+        public CollusionPlan plan() {
+            return plan;
         }
 
         /** Through its bytes: what cannot be encoded, or reads otherwise when decoded, is not sent as it is. */
@@ -179,7 +179,7 @@ final class ByzantineReplicas {
             transmit(
                     client,
                     new SimMessage.Answer(truth.orElseGet(
-                            () -> FalseAnswer.of(group.parties().genesis(), replicaId, identity(), leaf, honest))));
+                            () -> FalseAnswer.of(group.identities().genesis(), replicaId, identity(), leaf, honest))));
         }
 
         @Override

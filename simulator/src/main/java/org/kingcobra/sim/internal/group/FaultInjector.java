@@ -8,11 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.LinkPolicy;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.byzantine.TwinScenario;
 import org.kingcobra.sim.internal.kernel.SimClock;
@@ -40,17 +40,17 @@ final class FaultInjector {
     private final List<LinkPolicy> policies = new ArrayList<>();
     private final List<Fault.Clog> clogs = new ArrayList<>();
     private final TreeMap<FaultKind, Long> counts = new TreeMap<>();
-    private final TreeMap<Integer, Occasion> ambushes = new TreeMap<>();
+    private final TreeMap<Integer, CrashPoint> ambushes = new TreeMap<>();
     private final TreeMap<Ailment, Integer> ailments = new TreeMap<>();
     private final Occasions occasions = new Occasions();
-    private final ShellHints hints;
+    private final RuntimeSignals hints;
     private boolean healed;
 
     FaultInjector(SimGroup group, boolean beyondBudget) {
         this.group = group;
         this.beyondBudget = beyondBudget;
         this.byzantine = new ByzantineReplicas(group);
-        this.hints = new ShellHints(group);
+        this.hints = new RuntimeSignals(group);
     }
 
     /** To be called before the group starts. */
@@ -66,7 +66,7 @@ final class FaultInjector {
         }
     }
 
-    private void spring(int replicaId, Occasion when) {
+    private void spring(int replicaId, CrashPoint when) {
         if (ambushes.remove(replicaId, when) && crash(replicaId, when)) {
             count(FaultKind.CRASH);
         }
@@ -125,7 +125,7 @@ final class FaultInjector {
     }
 
     private void applyPolicies() {
-        group.network().setPolicy(policies.stream().reduce(LinkPolicy.CALM, LinkPolicy::and));
+        group.network().setPolicy(policies.stream().reduce(LinkPolicy.RELIABLE, LinkPolicy::and));
     }
 
     private void count(FaultKind kind) {
@@ -171,7 +171,7 @@ final class FaultInjector {
     }
 
     /** Where a crash costs a replica its votes, only as many may crash as may be faulty; whether it did. */
-    private boolean crash(int replicaId, Occasion when) {
+    private boolean crash(int replicaId, CrashPoint when) {
         boolean happens =
                 !group.replica(replicaId).isCrashed() && (!group.deployment().forgets() || mayBecomeFaulty(replicaId));
         if (happens) {
@@ -190,7 +190,7 @@ final class FaultInjector {
     private boolean mayBecomeFaulty(int replicaId) {
         return beyondBudget
                 || group.isFaulty(replicaId)
-                || group.faultySeats() < group.parties().membership().size().f();
+                || group.faultySeats() < group.identities().membership().size().f();
     }
 
     private final class Scheduling implements Fault.Cases<Boolean> {
@@ -203,12 +203,12 @@ final class FaultInjector {
         }
 
         private boolean ambush(Fault.Crash fault) {
-            if (fault.when() == Occasion.AT_ONCE) {
+            if (fault.when() == CrashPoint.AT_ONCE) {
                 return FaultInjector.this.crash(fault.replicaId(), fault.when());
             }
             ambushes.put(fault.replicaId(), fault.when());
-            if (fault.when() == Occasion.HANDS_OVER) {
-                hints.handOver(fault.replicaId(), () -> spring(fault.replicaId(), Occasion.HANDS_OVER));
+            if (fault.when() == CrashPoint.HANDS_OVER) {
+                hints.handOver(fault.replicaId(), () -> spring(fault.replicaId(), CrashPoint.HANDS_OVER));
             }
             return false; // not yet
         }

@@ -71,7 +71,7 @@ final class MarkObserver implements Observer {
     /** Before it can have timed out, or have heard others. */
     private void stopped(Vote first) {
         Slot slot = first.slot();
-        int left = group.parties().membership().numbered(slot.membership()).leader(slot.regency() - 1);
+        int left = group.identities().membership().numbered(slot.membership()).leader(slot.regency() - 1);
         if (left == first.replica()) {
             group.reach(Mark.STEPPED_DOWN);
         }

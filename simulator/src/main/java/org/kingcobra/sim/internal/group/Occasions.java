@@ -3,15 +3,15 @@ package org.kingcobra.sim.internal.group;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.sim.fault.Occasion;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** What a replica is doing, by what it sends; {@link Occasion#AT_ONCE} where that is nothing in particular. */
+/** What a replica is doing, by what it sends; {@link CrashPoint#AT_ONCE} where that is nothing in particular. */
 final class Occasions implements Message.Visitor {
-    private Occasion last = Occasion.AT_ONCE;
+    private CrashPoint last = CrashPoint.AT_ONCE;
 
-    Occasion of(SimMessage message) {
-        last = Occasion.AT_ONCE;
+    CrashPoint of(SimMessage message) {
+        last = CrashPoint.AT_ONCE;
         if (message instanceof SimMessage.Ordering ordering) {
             ordering.message().visit(this);
         } else if (message instanceof SimMessage.Transfer transfer) {
@@ -20,45 +20,45 @@ final class Occasions implements Message.Visitor {
         return last;
     }
 
-    private static Occasion of(TransferMessage message) {
+    private static CrashPoint of(TransferMessage message) {
         boolean gives =
                 message instanceof TransferMessage.FoundManifest || message instanceof TransferMessage.FoundChunk;
-        return gives ? Occasion.GIVES_STATE : Occasion.ASKS_FOR_STATE;
+        return gives ? CrashPoint.GIVES_STATE : CrashPoint.ASKS_FOR_STATE;
     }
 
     @Override
     public void propose(Message.Propose message) {
-        last = Occasion.PROPOSES;
+        last = CrashPoint.PROPOSES;
     }
 
     @Override
     public void proposeDigests(Message.ProposeDigests message) {
-        last = Occasion.PROPOSES;
+        last = CrashPoint.PROPOSES;
     }
 
     @Override
     public void vote(Message.VoteMessage message) {
-        last = message.vote().kind() == SignedKind.ACCEPT ? Occasion.ACCEPTS : Occasion.WRITES;
+        last = message.vote().kind() == SignedKind.ACCEPT ? CrashPoint.ACCEPTS : CrashPoint.WRITES;
     }
 
     @Override
     public void stop(Message.Stop message) {
-        last = Occasion.STOPS;
+        last = CrashPoint.STOPS;
     }
 
     @Override
     public void stopData(Message.StopData message) {
-        last = Occasion.REPORTS;
+        last = CrashPoint.REPORTS;
     }
 
     @Override
     public void sync(Message.Sync message) {
-        last = Occasion.SYNCS;
+        last = CrashPoint.SYNCS;
     }
 
     @Override
     public void checkpoint(Message.Checkpoint message) {
-        last = Occasion.SIGNS_CHECKPOINT;
+        last = CrashPoint.SIGNS_CHECKPOINT;
     }
 
     @Override

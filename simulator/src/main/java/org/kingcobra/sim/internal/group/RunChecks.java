@@ -32,12 +32,12 @@ import org.kingcobra.sim.check.Check.Summarised;
 import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.check.CalmPeriod;
 import org.kingcobra.sim.internal.check.Checks;
-import org.kingcobra.sim.internal.check.Facts;
-import org.kingcobra.sim.internal.check.Facts.ReplicaView;
 import org.kingcobra.sim.internal.check.FairShares;
+import org.kingcobra.sim.internal.check.FaultFreePeriod;
 import org.kingcobra.sim.internal.check.FullTerms;
+import org.kingcobra.sim.internal.check.RunContext;
+import org.kingcobra.sim.internal.check.RunContext.ReplicaView;
 import org.kingcobra.sim.internal.check.ServiceExceptions;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -50,21 +50,21 @@ final class RunChecks implements Observer {
 
     /** Promises no speed. */
     RunChecks(SimGroup group) {
-        this(group, CalmPeriod.NONE);
+        this(group, FaultFreePeriod.NONE);
     }
 
-    RunChecks(SimGroup group, CalmPeriod calm) {
+    RunChecks(SimGroup group, FaultFreePeriod calm) {
         this.group = group;
         this.latest = new Message[group.replicaCount()];
-        Facts facts = new Facts(
+        RunContext facts = new RunContext(
                 group.replicaCount(),
                 group.settings(),
-                group.parties().rules(),
+                group.identities().rules(),
                 new GroupReplicas(group),
-                group.parties()::signedByReplica,
-                group.parties()::isSaidBy,
-                group.parties()::proves,
-                group.parties()::membership);
+                group.identities()::signedByReplica,
+                group.identities()::isSaidBy,
+                group.identities()::proves,
+                group.identities()::membership);
         TreeSet<Integer> tags = new TreeSet<>(List.of(NamedRequest.TAG));
         group.session().mounts().forEach(mount -> tags.add(mount.tag()));
         this.checks = new Checks(
@@ -86,7 +86,7 @@ final class RunChecks implements Observer {
 
     /** To be called when the run is over. */
     void end() {
-        List<Standing> replicas = group.parties().membership().chain().newest().members().keySet().stream()
+        List<Standing> replicas = group.identities().membership().chain().newest().members().keySet().stream()
                 .map(replicaId -> new Standing(
                         replicaId,
                         group.replica(replicaId).host(),
@@ -306,7 +306,7 @@ final class RunChecks implements Observer {
 
         @Override
         public List<Integer> skipped(long membership) {
-            return group.parties().skipped(membership);
+            return group.identities().skipped(membership);
         }
 
         @Override

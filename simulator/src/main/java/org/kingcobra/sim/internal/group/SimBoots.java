@@ -37,7 +37,7 @@ final class SimBoots {
 
     SimBoots(SimGroup group) {
         this.group = group;
-        this.genesis = group.parties().genesis();
+        this.genesis = group.identities().genesis();
         this.random = group.random("boots");
     }
 
@@ -72,14 +72,14 @@ final class SimBoots {
                 token,
                 genesis,
                 genesis.replicas().get(replicaId),
-                group.parties().keys());
+                group.identities().keys());
     }
 
     private BootRecord newRecord(int replicaId) {
         ByteString nonce = Digest.hasher().add(random.nextLong()).digest().bytes();
         return BootRecord.newBuilder()
                 .setVerdict(Verdict.PENDING)
-                .setToken(BootToken.sign(nonce, genesis, group.parties().replica(replicaId)))
+                .setToken(BootToken.sign(nonce, genesis, group.identities().replica(replicaId)))
                 .addAllWitnessed(Collections.nCopies(group.replicaCount(), ByteString.EMPTY))
                 .build();
     }

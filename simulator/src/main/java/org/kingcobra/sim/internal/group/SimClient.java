@@ -91,13 +91,13 @@ final class SimClient {
 
     private static final Caller READER = new Caller(new Question(0, false), 0);
 
-    private final GroupWorld world;
+    private final ClientEnvironment world;
     private final Role role;
     private final ClientPace pace;
     private final ByzantineClient mischief;
 
-    private final SimEvents events;
-    private final ReadAnswers readAnswers = new ReadAnswers();
+    private final TopicReceiver events;
+    private final FastReadCheck readAnswers = new FastReadCheck();
     /** In the order in which they were asked, which is that in which the actor hears the answers. */
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
 
@@ -118,13 +118,13 @@ final class SimClient {
     private boolean isDeaf;
     private boolean isHeldBack;
 
-    SimClient(GroupWorld world, Role role, ClientPace pace) {
+    SimClient(ClientEnvironment world, Role role, ClientPace pace) {
         this.world = world;
         this.role = role;
         this.pace = pace;
         this.mischief = new ByzantineClient(world, role);
 
-        this.events = new SimEvents(world);
+        this.events = new TopicReceiver(world);
         this.turns = world.random("instances of " + role.node());
         this.audits = world.random("audits of " + role.node());
         for (int i = 0; i < pace.instances(); i++) {

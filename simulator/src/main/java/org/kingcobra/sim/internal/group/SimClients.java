@@ -23,11 +23,11 @@ final class SimClients {
     void add(SimGroup group, ClientPace pace) {
         int number = clients.size();
         int node = group.replicaCount() + number;
-        Identity identity = group.parties().client(number);
+        Identity identity = group.identities().client(number);
         RandomStream random = group.random("client " + node);
         Actor actor = group.session().actor(number, random);
         SimClient client = new SimClient(
-                new GroupWorld(group, group.log(), notDone), new SimClient.Role(node, identity, actor, random), pace);
+                new ClientEnvironment(group, group.log(), notDone), new SimClient.Role(node, identity, actor, random), pace);
         nodes.put(identity.id(), node);
         clients.add(client);
         group.network().attach(client::receive);

@@ -46,7 +46,7 @@ final class SimGroup {
     private final long seed;
     private final Shape shape;
     private final Session session;
-    private final Parties parties;
+    private final GroupIdentities identities;
     private final SimMachines machines;
     private final Optional<SimBoots> boots;
     private final List<SimReplica> replicas = new ArrayList<>();
@@ -64,14 +64,14 @@ final class SimGroup {
     SimGroup(long seed, Shape shape) {
         this.seed = seed;
         this.shape = shape;
-        parties = new Parties(seed, shape);
+        identities = new GroupIdentities(seed, shape);
         machines = new SimMachines(this);
         network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
         network.watch(log::passed);
         network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
         boots = shape.deployment().pollsBoots() ? Optional.of(new SimBoots(this)) : Optional.empty();
         session = shape.workload()
-                .begin(parties.setting(queue::nowMicros, shape.deployment().clockMicros()));
+                .begin(identities.setting(queue::nowMicros, shape.deployment().clockMicros()));
         for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
             addReplica(replicaId);
         }
@@ -357,8 +357,8 @@ final class SimGroup {
         return session;
     }
 
-    Parties parties() {
-        return parties;
+    GroupIdentities identities() {
+        return identities;
     }
 
     List<SimClient> clients() {
@@ -389,9 +389,9 @@ final class SimGroup {
     BatchExecutor newHost(List<Mount> mounts) {
         return isUpgraded()
                 ? BatchExecutor.upgradable(
-                        parties.genesis(), parties.envelopes().decided(), mounts, parties.rules(), parties.keys())
+                        identities.genesis(), identities.envelopes().decided(), mounts, identities.rules(), identities.keys())
                 : new BatchExecutor(
-                        parties.genesis(), parties.envelopes().decided(), mounts, parties.rules(), parties.keys());
+                        identities.genesis(), identities.envelopes().decided(), mounts, identities.rules(), identities.keys());
     }
 
     boolean isReplica(int node) {

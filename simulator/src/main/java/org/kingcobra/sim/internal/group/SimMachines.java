@@ -16,14 +16,14 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 /** Which seats have a running machine, and which links their transports allow. */
 final class SimMachines {
     private final SimGroup group;
-    private final ShellHints hints;
+    private final RuntimeSignals hints;
     private final BitSet off = new BitSet();
     private final BitSet upgraded = new BitSet();
     private final Map<Integer, Map<Integer, Member>> tables = new TreeMap<>();
 
     SimMachines(SimGroup group) {
         this.group = group;
-        this.hints = new ShellHints(group);
+        this.hints = new RuntimeSignals(group);
         off.set(group.replicaCount() - group.deployment().spareReplicas(), group.replicaCount());
     }
 
@@ -53,7 +53,7 @@ final class SimMachines {
 
     /** I18: each configuration in a state is proven from the genesis, and no number has two. */
     void verify(int replicaId, ConfigurationChain chain) {
-        if (!group.parties().learn(chain)) {
+        if (!group.identities().learn(chain)) {
             group.violate(new Violation(
                     "I18", group.nowMicros(), replicaId, 0, "the genesis does not lead to " + chain.newest()));
         }
@@ -64,7 +64,7 @@ final class SimMachines {
         Configuration newest = chain.newest();
         if (newest.number() > 0
                 && !group.isByzantine(node)
-                && !group.parties()
+                && !group.identities()
                         .membership()
                         .chain()
                         .numbered(newest.number())
@@ -111,7 +111,7 @@ final class SimMachines {
     private boolean knows(int replicaId, int peer) {
         Member holder = tables.getOrDefault(replicaId, Map.of()).get(peer);
         return holder != null
-                && holder.key().equals(group.parties().replica(peer).id());
+                && holder.key().equals(group.identities().replica(peer).id());
     }
 
     private void update(SimClient client, int replicaId) {

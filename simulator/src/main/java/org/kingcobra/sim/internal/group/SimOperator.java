@@ -53,7 +53,7 @@ final class SimOperator implements Observer, OperatorScript {
     SimOperator(SimGroup group) {
         this.group = group;
         this.random = group.random("operator");
-        this.first = group.parties().genesis().size();
+        this.first = group.identities().genesis().size();
     }
 
     /** Draws the script, which begins while there are faults. */
@@ -86,7 +86,7 @@ final class SimOperator implements Observer, OperatorScript {
     @Override
     public void reported(long atMicros, int replicaId, Evidence evidence) {
         int accused = evidence.accused();
-        if (isLooking && group.parties().proves(evidence) && convicted.add(accused)) {
+        if (isLooking && group.identities().proves(evidence) && convicted.add(accused)) {
             changes.addFirst(() -> {
                 if (newest().votes(accused) && replace(accused)) {
                     then(() -> group.reach(Mark.CONVICTED_REPLICA_REPLACED));
@@ -96,7 +96,7 @@ final class SimOperator implements Observer, OperatorScript {
     }
 
     private Configuration newest() {
-        return group.parties().membership().chain().newest();
+        return group.identities().membership().chain().newest();
     }
 
     private void look() {
@@ -179,12 +179,12 @@ final class SimOperator implements Observer, OperatorScript {
     private void submit(AuthorityCommands.Command command, BatchExecutor host) {
         int node = group.replicaCount();
         if (sent.isEmpty() || host.isSpent(sent.get())) {
-            Identity authority = group.parties().authority();
+            Identity authority = group.identities().authority();
             ByteString payload = command.in(host.configurations().newest().number());
             operation = Math.max(operation + 1, host.firstFreeOperation(authority.id()));
-            ByteString bytes = new EnvelopeSigner(group.parties().groupId(), authority)
+            ByteString bytes = new EnvelopeSigner(group.identities().groupId(), authority)
                     .sign(operation, operation, List.of(new RequestedOperation(AuthorityCommands.TAG, payload)));
-            sent = group.parties().envelopes().check(bytes).toOptional();
+            sent = group.identities().envelopes().check(bytes).toOptional();
             group.tell(watcher -> watcher.asked(new Check.Signed(group.nowMicros(), node, sent.orElseThrow(), false)));
         }
         group.broadcast(node, new SimMessage.Request(sent.orElseThrow().bytes()));
@@ -200,7 +200,7 @@ final class SimOperator implements Observer, OperatorScript {
         command(
                 "seat " + replicaId + " to be added",
                 AuthorityCommands.add(
-                        replicaId, group.parties().replica(replicaId).id(), "host:" + replicaId),
+                        replicaId, group.identities().replica(replicaId).id(), "host:" + replicaId),
                 now -> now.holder(replicaId).isPresent());
         if (!isEarly) {
             then(start);
@@ -240,7 +240,7 @@ final class SimOperator implements Observer, OperatorScript {
         if (!group.isFaulty(replicaId) && group.faultySeats() >= first.f()) {
             return false;
         }
-        Identity next = group.parties().newReplicaKey();
+        Identity next = group.identities().newReplicaKey();
         group.setReplacing(replicaId, true);
         if (random.below(2) == 0) {
             proposeAndWithdraw(replicaId, next.id());
@@ -252,7 +252,7 @@ final class SimOperator implements Observer, OperatorScript {
         steps.add(new Step("a new machine", host -> random.below(4) == 0));
         then(() -> {
             group.machines().switchOff(replicaId);
-            group.parties().install(replicaId, next);
+            group.identities().install(replicaId, next);
             group.machines()
                     .switchOn(replicaId, random.pick(List.of(DiskOutcome.LOST_DIRECTORY, DiskOutcome.SYNCED_PREFIX)));
         });

@@ -11,6 +11,7 @@ import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
@@ -29,7 +30,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Judged;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.check.Facts;
+import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -55,8 +56,8 @@ final class SimReplica {
     private Outbox outbox;
     private Optional<ReplicaNode> node = Optional.empty();
 
-    private final ClockTeller teller;
-    private final ReplyRoute replies;
+    private final ClockReporter teller;
+    private final SimReplyRouter replies;
     private Digest latestIncarnation = Digest.ZERO;
     private long runs;
     private final SimLoop loop;
@@ -80,26 +81,26 @@ final class SimReplica {
         this.clock = group.clock(replicaId);
         this.loop = new SimLoop(clock, group.random("inbox " + replicaId), new Turns());
         this.costs = new CostModel(loop::charge);
-        this.teller = new ClockTeller(group, replicaId);
-        this.replies = new ReplyRoute(group, replicaId, teller);
-        this.validation = new BatchValidation(group.parties().envelopes(), () -> node().host());
+        this.teller = new ClockReporter(group, replicaId);
+        this.replies = new SimReplyRouter(group, replicaId, teller);
+        this.validation = new BatchValidation(group.identities().envelopes(), () -> node().host());
     }
 
     /** Each start knows the genesis alone. */
     private ReplicaConfig parts() {
         Replica replica = new Replica(
                 Membership.first(
-                        ConfigurationChain.of(group.parties().genesis()),
-                        costs.metered(group.parties().keys())),
+                        ConfigurationChain.of(group.identities().genesis()),
+                        costs.metered(group.identities().keys())),
                 replicaId,
-                costs.metered(group.parties().replica(replicaId)));
+                costs.metered(group.identities().replica(replicaId)));
         List<Mount> mounts = group.mounts(replicaId);
         return new ReplicaConfig(
                 replica,
                 group.settings(),
                 TRANSFER,
                 () -> group.newHost(mounts),
-                host -> new ToldVerdicts(new BatchValidation(group.parties().envelopes(), host), this::judged));
+                host -> new ObservedValidation(new BatchValidation(group.identities().envelopes(), host), this::judged));
     }
 
     private void judged(Batch batch, long sequence, Verdict verdict) {
@@ -139,7 +140,7 @@ final class SimReplica {
         costs = new CostModel(loop::charge);
         ReplicaConfig parts = parts();
         LogSettings log =
-                new LogSettings(logOwner(), group.chance(replicaId), Facts.SEGMENT_BYTES, format.start(), Facts.RING);
+                new LogSettings(logOwner(), group.chance(replicaId), RunContext.SEGMENT_BYTES, format.start(), RunContext.RING);
         Digest nonce =
                 Digest.hasher().add(replicaId).add(group.chance(replicaId)).digest();
         Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
@@ -164,7 +165,7 @@ final class SimReplica {
 
     ByteString logOwner() {
         return new LogOwner(
-                        group.parties().groupId(), replicaId, group.parties().groupId())
+                        group.identities().groupId(), replicaId, group.identities().groupId())
                 .encode();
     }
 
@@ -255,7 +256,7 @@ final class SimReplica {
 
     /** Whether nothing of an envelope is left to be executed; also while it is down. */
     boolean isSpent(ByteString envelope) {
-        return node.isEmpty() || validation.isSpent(envelope, group.parties().digest(envelope));
+        return node.isEmpty() || validation.isSpent(envelope, group.identities().digest(envelope));
     }
 
     @Override

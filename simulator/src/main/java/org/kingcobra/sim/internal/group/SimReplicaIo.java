@@ -10,6 +10,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -83,7 +84,7 @@ final class SimReplicaIo implements ReplicaIo {
     public void executed(DecidedBatch batch, Execution execution) {
         if (isAlive()) {
             replica.host().ifPresent(host -> group.machines().verify(replicaId, host.configurations()));
-            replica.host().ifPresent(host -> group.parties().learn(host.newestMembership()));
+            replica.host().ifPresent(host -> group.identities().learn(host.newestMembership()));
             replica.costs().executed(batch.envelopes(), execution);
             group.executed(replicaId, batch, execution);
             replica.answer(batch, execution);
@@ -135,7 +136,7 @@ final class SimReplicaIo implements ReplicaIo {
     @Override
     public void rejoin(ByteString command, long operation) {
         ByteString envelope = new EnvelopeSigner(
-                        group.parties().groupId(), group.parties().replica(replicaId))
+                        group.identities().groupId(), group.identities().replica(replicaId))
                 .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
         if (isAlive()) {
             group.broadcast(replicaId, new SimMessage.Request(envelope));

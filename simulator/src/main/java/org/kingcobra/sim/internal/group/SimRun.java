@@ -34,7 +34,7 @@ public final class SimRun {
         ClientPace pace = ClientPace.of(load.thinkMicros(), scenario.settings()).withInstances(load.instances());
         this.scenario = scenario;
         this.group = new SimGroup(scenario.seed(), new SimGroup.Shape(scenario.replicas(), workload.sized(size), pace, scenario.settings(), scenario.deployment()));
-        this.checks = new RunChecks(group, Calm.period(scenario, workload));
+        this.checks = new RunChecks(group, FaultFreeRuns.period(scenario, workload));
         this.injector = new FaultInjector(group, scenario.beyondBudget());
     }
 
@@ -115,7 +115,7 @@ injector.schedule(scenario.plan().faults());
 /** Byzantine and removed replicas need not converge. */
     private boolean isExcused(int replicaId) {
         return group.isByzantine(replicaId)
-                || group.parties()
+                || group.identities()
                         .membership()
                         .chain()
                         .newest()

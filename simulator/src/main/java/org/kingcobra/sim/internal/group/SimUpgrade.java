@@ -45,7 +45,7 @@ final class SimUpgrade implements Observer, OperatorScript {
 
     private final SimGroup group;
     private final RandomStream random;
-    private final ShellHints hints;
+    private final RuntimeSignals hints;
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final BitSet everUpgraded = new BitSet();
     private final BitSet stopped = new BitSet();
@@ -60,7 +60,7 @@ final class SimUpgrade implements Observer, OperatorScript {
     SimUpgrade(SimGroup group) {
         this.group = group;
         this.random = group.random("upgrade");
-        this.hints = new ShellHints(group);
+        this.hints = new RuntimeSignals(group);
         this.first = group.newHost(group.session().earlierMounts()).services();
     }
 
@@ -97,7 +97,7 @@ final class SimUpgrade implements Observer, OperatorScript {
 
     /** If a restart costs the votes, it waits for the fault budget. If that stays used up, the replica keeps its release. */
     private boolean tryInstall(int replicaId, boolean isNew) {
-        int f = group.parties().genesis().size().f();
+        int f = group.identities().genesis().size().f();
         boolean runs = !group.replica(replicaId).isCrashed();
         if (group.machines().isUpgraded(replicaId) == isNew) {
             return true;
@@ -143,7 +143,7 @@ final class SimUpgrade implements Observer, OperatorScript {
             return false;
         }
         hasOrdered = true;
-        Identity authority = group.parties().authority();
+        Identity authority = group.identities().authority();
         operation = Math.max(operation + group.session().mounts().size(), host.firstFreeOperation(authority.id()));
         List<RequestedOperation> orders = group.session().mounts().stream()
                 .map(mount -> new RequestedOperation(
@@ -151,12 +151,12 @@ final class SimUpgrade implements Observer, OperatorScript {
                         AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
                                 .in(host.configurations().newest().number())))
                 .toList();
-        ByteString bytes = new EnvelopeSigner(group.parties().groupId(), authority).sign(operation, operation, orders);
+        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), authority).sign(operation, operation, orders);
         int node = group.replicaCount();
         group.tell(watcher -> watcher.asked(new Check.Signed(
                 group.nowMicros(),
                 node,
-                group.parties().envelopes().check(bytes).toOptional().orElseThrow(),
+                group.identities().envelopes().check(bytes).toOptional().orElseThrow(),
                 false)));
         group.broadcast(node, new SimMessage.Request(bytes));
         return true;
@@ -202,13 +202,13 @@ final class SimUpgrade implements Observer, OperatorScript {
                     return mount.withVersions(1 + random.below(newest), newest);
                 })
                 .toList();
-        Identity key = group.parties().replica(replicaId);
+        Identity key = group.identities().replica(replicaId);
         long number = host.firstFreeOperation(key.id());
         RequestedOperation announcement =
                 new RequestedOperation(CoreCommands.TAG, group.newHost(claimed).announcement());
         group.broadcast(
                 replicaId,
-                new SimMessage.Request(new EnvelopeSigner(group.parties().groupId(), key)
+                new SimMessage.Request(new EnvelopeSigner(group.identities().groupId(), key)
                         .sign(number, number, List.of(announcement))));
     }
 

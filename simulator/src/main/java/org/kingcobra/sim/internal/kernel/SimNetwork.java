@@ -86,7 +86,7 @@ public final class SimNetwork<M> {
     private final TreeSet<Link> damaged = new TreeSet<>();
     private Wire<M> wire = (from, to, message) -> {};
     private IntToLongFunction departureMicros = from -> 0;
-    private LinkPolicy policy = LinkPolicy.CALM;
+    private LinkPolicy policy = LinkPolicy.RELIABLE;
     private Reachability reachability = (from, to) -> true;
     private long lost;
     private long duplicated;

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.LinkPolicy;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
 
 /** For each fault some that do less, the mildest first; a caller that tries them again and again comes to an end. */
@@ -40,7 +40,7 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
 
     @Override
     public List<Fault> crash(Fault.Crash fault) {
-        return fault.when() == Occasion.AT_ONCE
+        return fault.when() == CrashPoint.AT_ONCE
                 ? List.of()
                 : List.of(new Fault.Crash(fault.replicaId(), fault.atMicros()));
     }
@@ -107,7 +107,7 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
     @Override
     public List<Fault> links(Fault.Links fault) {
         LinkPolicy policy = fault.policy();
-        LinkPolicy calm = LinkPolicy.CALM;
+        LinkPolicy calm = LinkPolicy.RELIABLE;
         List<LinkPolicy> milder = List.of(
                 new LinkPolicy(
                         policy.delayLeastMicros(),

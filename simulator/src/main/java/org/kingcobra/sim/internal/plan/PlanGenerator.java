@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.Fault.Byzantine;
@@ -24,7 +25,6 @@ import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.LinkPolicy;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -108,7 +108,7 @@ public final class PlanGenerator {
         boolean isLeader = behaviour == Behaviour.HOARDER;
         int distance = isLeader ? 1 : 1 + random.below(swarm.replicas() - 1);
         int replicaId = (faulty + distance) % swarm.replicas();
-        faults.add(new Crash(replicaId, at, isLeader ? Occasion.ACCEPTS : Occasion.WRITES));
+        faults.add(new Crash(replicaId, at, isLeader ? CrashPoint.ACCEPTS : CrashPoint.WRITES));
         faults.add(new Restart(replicaId, at + random.exponential(4 * timeoutMicros()), keepingAll()));
     }
 
@@ -212,7 +212,7 @@ public final class PlanGenerator {
         int first = replicaId();
         for (int i = 0; i < crashing; i++) {
             int replicaId = (first + i) % swarm.replicas();
-            Occasion when = crashing > 2 || random.below(2) == 0 ? Occasion.AT_ONCE : random.pick(Occasion.class);
+            CrashPoint when = crashing > 2 || random.below(2) == 0 ? CrashPoint.AT_ONCE : random.pick(CrashPoint.class);
             faults.add(new Crash(replicaId, down.fromMicros(), when));
             if (random.below(4) > 0) {
                 long up = down.untilMicros() + random.exponential(random.pick(SHORT_MICROS));
@@ -224,7 +224,7 @@ public final class PlanGenerator {
     /** It starts each time, and crashes over what it then does. */
     private void addCrashLoop() {
         int replicaId = replicaId();
-        Occasion when = random.pick(Occasion.class);
+        CrashPoint when = random.pick(CrashPoint.class);
         long at = moment();
         int crashes = 2 + random.below(3);
         for (int crash = 0; crash < crashes; crash++) {
@@ -246,7 +246,7 @@ public final class PlanGenerator {
         for (int leader = 0; leader < leaders; leader++) {
             int replicaId = (first + leader) % swarm.replicas();
             long changed = at + timeoutMicros() + random.exponential(timeoutMicros());
-            faults.add(new Crash(replicaId, at, Occasion.ACCEPTS));
+            faults.add(new Crash(replicaId, at, CrashPoint.ACCEPTS));
             faults.add(new Restart(replicaId, changed + random.exponential(random.pick(SHORT_MICROS)), keepingAll()));
             at = changed;
         }
@@ -266,7 +266,7 @@ public final class PlanGenerator {
             faults.add(new Crash(replicaId, Math.max(0, window.fromMicros() - away)));
             faults.add(new Restart(replicaId, window.fromMicros(), keepingAll()));
             long up = window.untilMicros() + 1 + random.exponential(timeoutMicros());
-            Occasion when = random.below(2) == 0 ? Occasion.SIGNS_CHECKPOINT : random.pick(Occasion.class);
+            CrashPoint when = random.below(2) == 0 ? CrashPoint.SIGNS_CHECKPOINT : random.pick(CrashPoint.class);
             faults.add(new Crash(replicaId, window.untilMicros(), when));
             faults.add(new Restart(replicaId, up, keepingAll()));
         }

@@ -5,7 +5,7 @@ import java.util.List;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.TimeSpan;
-import org.kingcobra.sim.internal.timeline.FaultWords.NodeNames;
+import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.scenario.Scenario;
@@ -30,7 +30,7 @@ final class FaultBands {
                     ? List.of(scenario.replicas() + client.client())
                     : fault.match(SEATS);
             if (seats.contains(node) && during(fault).contains(atMicros)) {
-                ails.add(FaultWords.what(fault, scenario.replicas()));
+                ails.add(FaultDescriptions.what(fault, scenario.replicas()));
             }
         }
         return ails;
@@ -45,7 +45,7 @@ final class FaultBands {
                 String until = window.untilMicros() == TimeSpan.EVER_MICROS
                         ? "from here on: "
                         : "until " + NodeNames.time(window.untilMicros()) + ": ";
-                String what = until + FaultWords.what(fault, scenario.replicas());
+                String what = until + FaultDescriptions.what(fault, scenario.replicas());
                 beginnings.add(new Moment(window.fromMicros(), Violation.NOWHERE, Kind.FAULT, what));
             }
         }

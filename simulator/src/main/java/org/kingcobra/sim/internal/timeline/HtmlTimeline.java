@@ -3,10 +3,10 @@ package org.kingcobra.sim.internal.timeline;
 import com.google.common.html.HtmlEscapers;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.sim.internal.timeline.FaultWords.NodeNames;
-import org.kingcobra.sim.internal.timeline.Rows.TimelineRow;
+import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
+import org.kingcobra.sim.internal.timeline.TimelineRows.TimelineRow;
 import org.kingcobra.sim.report.SimReport;
 
 /** A run as a page of HTML that needs nothing else: a column for each node, time downwards. */
@@ -163,7 +163,7 @@ public final class HtmlTimeline {
 
     private void rows() {
         boolean healed = false;
-        for (TimelineRow row : Rows.of(report, timeline, bands.beginnings())) {
+        for (TimelineRow row : TimelineRows.of(report, timeline, bands.beginnings())) {
             Moment first = row.first();
             if (!healed && first.atMicros() >= timeline.healedMicros()) {
                 healed = true;

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.timeline.FaultWords.NodeNames;
+import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
@@ -93,7 +93,7 @@ public final class ReportText {
         Scenario scenario = report.scenario();
         return scenario.plan().faults().stream()
                 .sorted(Comparator.comparingLong(fault -> fault.during().fromMicros()))
-                .map(fault -> FaultWords.of(fault, scenario.replicas()))
+                .map(fault -> FaultDescriptions.of(fault, scenario.replicas()))
                 .toList();
     }
 

@@ -29,7 +29,7 @@ import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
-import org.kingcobra.sim.internal.timeline.FaultWords.NodeNames;
+import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.workload.OperationText;
 

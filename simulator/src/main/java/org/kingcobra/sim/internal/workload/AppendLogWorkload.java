@@ -65,7 +65,7 @@ public final class AppendLogWorkload implements Workload {
                 return new Script(
                         size,
                         random,
-                        number -> Text.operation(client + "." + number + "x".repeat(random.below(LINE_BYTES_MAX))));
+                        number -> TextOperations.operation(client + "." + number + "x".repeat(random.below(LINE_BYTES_MAX))));
             }
 
             @Override

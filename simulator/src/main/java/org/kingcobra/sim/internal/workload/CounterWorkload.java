@@ -69,12 +69,12 @@ public final class CounterWorkload implements Workload {
     private final class Counting implements Session {
         @Override
         public List<Mount> mounts() {
-            return List.of(new Mount(Text.TAG, "counter", CounterWorkload::service));
+            return List.of(new Mount(TextOperations.TAG, "counter", CounterWorkload::service));
         }
 
         @Override
         public Actor actor(int client, RandomStream random) {
-            return new Script(size, random, number -> Text.operation(words(random)));
+            return new Script(size, random, number -> TextOperations.operation(words(random)));
         }
 
         @Override
@@ -92,7 +92,7 @@ public final class CounterWorkload implements Workload {
     private static Service service(StateSpace space) {
         ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
         return (command, context) -> {
-            List<String> words = Text.words(command);
+            List<String> words = TextOperations.words(command);
             count.set(count.get() + Long.parseLong(words.get(1)));
             return words.get(0).equals("add")
                     ? Reply.done(count.get().toString())
@@ -101,7 +101,7 @@ public final class CounterWorkload implements Workload {
     }
 
     private static Reply modelled(long[] count, Ordered command) {
-        List<String> words = Text.words(command);
+        List<String> words = TextOperations.words(command);
         if (words.size() < 2) { // the service throws where it is asked for nothing
             return ServiceFailure.reply(new IndexOutOfBoundsException(), true);
         }

@@ -76,7 +76,7 @@ public final class HeavyWorkload implements Workload {
         return new Session() {
             @Override
             public List<Mount> mounts() {
-                return List.of(new Mount(Text.TAG, "heavy", HeavyWorkload::service));
+                return List.of(new Mount(TextOperations.TAG, "heavy", HeavyWorkload::service));
             }
 
             @Override
@@ -118,13 +118,13 @@ public final class HeavyWorkload implements Workload {
 
     private static Actor script(Size size, RandomStream random, long steps, int paddingBytes) {
         String words = "work " + steps;
-        var operation = Text.operation(words + " ".repeat(HEADER_BYTES - words.length() + paddingBytes));
+        var operation = TextOperations.operation(words + " ".repeat(HEADER_BYTES - words.length() + paddingBytes));
         return new Actor.Script(size, random, number -> operation);
     }
 
     private static Optional<Long> steps(Ordered command) {
         int end = Math.min(HEADER_BYTES, command.payload().size());
-        List<String> words = Text.words(command.payload().substring(0, end));
+        List<String> words = TextOperations.words(command.payload().substring(0, end));
         return words.size() < 2 ? Optional.empty() : Optional.ofNullable(Longs.tryParse(words.get(1)));
     }
 

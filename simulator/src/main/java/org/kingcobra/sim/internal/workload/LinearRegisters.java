@@ -174,12 +174,12 @@ final class LinearRegisters implements Check {
 
         /** Whether it asks a register for something. */
         static boolean isReadable(RequestedOperation operation) {
-            return operation.service() == Text.TAG
-                    && Text.words(operation.payload()).size() >= 2;
+            return operation.service() == TextOperations.TAG
+                    && TextOperations.words(operation.payload()).size() >= 2;
         }
 
         static String key(ByteString payload) {
-            return Text.words(payload).get(1);
+            return TextOperations.words(payload).get(1);
         }
 
         @Override
@@ -189,7 +189,7 @@ final class LinearRegisters implements Check {
 
         @Override
         public Optional<String> step(String value, ByteString input, Optional<Reply> output) {
-            Step step = step(value, Text.words(input));
+            Step step = step(value, TextOperations.words(input));
             return output.isEmpty() || output.get().equals(Reply.done(step.answer()))
                     ? Optional.of(step.value())
                     : Optional.empty();

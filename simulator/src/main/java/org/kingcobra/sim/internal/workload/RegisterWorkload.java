@@ -71,7 +71,7 @@ public final class RegisterWorkload implements Workload {
         return new Session() {
             @Override
             public List<Mount> mounts() {
-                return List.of(new Mount(Text.TAG, "register", RegisterService::new));
+                return List.of(new Mount(TextOperations.TAG, "register", RegisterService::new));
             }
 
             @Override
@@ -83,7 +83,7 @@ public final class RegisterWorkload implements Workload {
             public Model model() {
                 TreeMap<String, String> values = new TreeMap<>();
                 return (service, command) -> {
-                    List<String> words = Text.words(command);
+                    List<String> words = TextOperations.words(command);
                     if (words.size() < 2) { // the service throws where it is asked for nothing
                         return Optional.of(ServiceFailure.reply(new IndexOutOfBoundsException(), true));
                     }
@@ -120,7 +120,7 @@ public final class RegisterWorkload implements Workload {
                 return Optional.empty();
             }
             asked++;
-            return Optional.of(Text.operation("read " + key()));
+            return Optional.of(TextOperations.operation("read " + key()));
         }
 
         @Override
@@ -129,7 +129,7 @@ public final class RegisterWorkload implements Workload {
             int count = isDone() ? 0 : 1 + random.below(Math.min(size.together(), size.operations() - asked));
             while (envelope.size() < count) {
                 asked++;
-                envelope.add(Text.operation(words()));
+                envelope.add(TextOperations.operation(words()));
             }
             return envelope;
         }
@@ -168,7 +168,7 @@ public final class RegisterWorkload implements Workload {
 
         @Override
         public Reply read(ByteString query) {
-            List<String> words = Text.words(query);
+            List<String> words = TextOperations.words(query);
             return words.get(0).equals("read")
                     ? Reply.done(value(words.get(1)))
                     : Reply.refused(CoreStatus.NOT_READABLE, "expected read and a key");
@@ -176,7 +176,7 @@ public final class RegisterWorkload implements Workload {
 
         @Override
         public Reply apply(Ordered command, Context context) {
-            List<String> words = Text.words(command);
+            List<String> words = TextOperations.words(command);
             String key = words.get(1);
             return switch (words.get(0)) {
                 case "read" -> Reply.done(value(key));

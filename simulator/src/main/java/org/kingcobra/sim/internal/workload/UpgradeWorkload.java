@@ -35,7 +35,7 @@ import org.kingcobra.sim.workload.Workload;
  * The new release also adds the service {@code billing}. Clients send the new commands from the first moment.
  */
 public final class UpgradeWorkload implements Workload {
-    private static final int BILLING = Text.TAG + 1;
+    private static final int BILLING = TextOperations.TAG + 1;
     private static final int AMOUNT_MAX = 9;
     private static final Reply UNKNOWN = Reply.malformed("expected a known command and an amount");
 
@@ -82,7 +82,7 @@ public final class UpgradeWorkload implements Workload {
 
     /** The amount of a command with this verb. */
     private static Optional<Integer> amount(Ordered command, String verb) {
-        List<String> words = Text.words(command);
+        List<String> words = TextOperations.words(command);
         return words.size() == 2 && words.get(0).equals(verb)
                 ? Optional.ofNullable(Ints.tryParse(words.get(1)))
                 : Optional.empty();
@@ -136,13 +136,13 @@ public final class UpgradeWorkload implements Workload {
 
         @Override
         public List<Mount> earlierMounts() {
-            return List.of(new Mount(Text.TAG, "shop", space -> adding(space, "add")));
+            return List.of(new Mount(TextOperations.TAG, "shop", space -> adding(space, "add")));
         }
 
         @Override
         public List<Mount> mounts() {
             return List.of(
-                    new Mount(Text.TAG, "shop", NewShop::new).withVersions(1, 2),
+                    new Mount(TextOperations.TAG, "shop", NewShop::new).withVersions(1, 2),
                     new Mount(BILLING, "billing", space -> adding(space, "bill")));
         }
 
@@ -151,7 +151,7 @@ public final class UpgradeWorkload implements Workload {
             return new Actor.Script(size, random, number -> {
                 String verb = random.pick(List.of("add", "bonus", "bonus", "bill"));
                 return new RequestedOperation(
-                        verb.equals("bill") ? BILLING : Text.TAG,
+                        verb.equals("bill") ? BILLING : TextOperations.TAG,
                         ByteString.copyFromUtf8(verb + " " + (1 + random.below(AMOUNT_MAX))));
             });
         }

@@ -49,9 +49,9 @@ class MisbehaviourTest {
     @ValueSource(ints = {4, 7, 31, 32, 100})
     void whoDeceivesSomeDeceivesNeitherAllNorNobodyNorItself(int replicas) {
         for (int seed = 0; seed < DRAWS; seed++) {
-            ReplicaSet some = new BehaviourContext(new Alone(seed, replicas)).somePeers();
+            ReplicaSet some = new BehaviourContext(new ByzantineFixture(seed, replicas)).somePeers();
             assertTrue(some.size() > 0 && some.size() < replicas - 1, some::toString);
-            assertFalse(some.has(Alone.FAULTY), some::toString);
+            assertFalse(some.has(ByzantineFixture.FAULTY), some::toString);
             for (int replicaId = replicas; replicaId < ReplicaSet.SEATS_MAX; replicaId++) {
                 assertFalse(some.has(replicaId), some::toString);
             }
@@ -62,20 +62,20 @@ class MisbehaviourTest {
     void anInventedStateIsWholeAndLacksNothingButACertificateForIt() {
         Set<Boolean> shown = new HashSet<>();
         for (int seed = 0; seed < DRAWS; seed++) {
-            Alone place = new Alone(seed, 4);
-            place.state =
+            ByzantineFixture environment = new ByzantineFixture(seed, 4);
+            environment.state =
                     Optional.of(new StateImage(ByteString.EMPTY, List.of(Page.of(ByteString.copyFromUtf8("page")))));
-            Certificate signed = place.certificate(SignedKind.CHECKPOINT, new Slot(0, 0, 8), NEW);
-            InventedState misbehaviour = new InventedState(new BehaviourContext(place));
+            Certificate signed = environment.certificate(SignedKind.CHECKPOINT, new Slot(0, 0, 8), NEW);
+            InventedState misbehaviour = new InventedState(new BehaviourContext(environment));
             Certificate claimed = claimed(misbehaviour, signed);
             assertEquals(claimed, claimed(misbehaviour, signed), "the same to everybody");
             long sequence = claimed.sequence();
             misbehaviour.heard(1, new TransferMessage.AskManifest(sequence));
-            Manifest manifest = ((TransferMessage.FoundManifest) place.sent.get(0)).manifest();
+            Manifest manifest = ((TransferMessage.FoundManifest) environment.sent.get(0)).manifest();
             misbehaviour.heard(1, new TransferMessage.AskChunk(sequence, 0));
-            ByteString piece = ((TransferMessage.FoundChunk) place.sent.get(1)).bytes();
+            ByteString piece = ((TransferMessage.FoundChunk) environment.sent.get(1)).bytes();
             assertEquals(manifest.digests(), List.of(Digest.of(piece)));
-            boolean isTrue = claimed.isValid(place.membership(), SignedKind.CHECKPOINT);
+            boolean isTrue = claimed.isValid(environment.membership(), SignedKind.CHECKPOINT);
             assertFalse(isTrue && claimed.digest().equals(manifest.digest()));
             shown.add(isTrue);
             assertEquals(
@@ -94,17 +94,17 @@ class MisbehaviourTest {
 
     @Test
     void theFirstLockOfASequenceIsRememberedWhateverLaterRegenciesMakeOfIt() {
-        Alone place = new Alone(1, 4);
-        OldLocks locks = new OldLocks(new BehaviourContext(place));
-        locks.heard(write(place, 1, 0, OLD));
+        ByzantineFixture environment = new ByzantineFixture(1, 4);
+        OldLocks locks = new OldLocks(new BehaviourContext(environment));
+        locks.heard(write(environment, 1, 0, OLD));
         assertEquals(List.of(), shown(locks, 0, 0, 9));
-        locks.heard(write(place, 2, 0, OLD)); // with the faulty replica's a quorum
+        locks.heard(write(environment, 2, 0, OLD)); // with the faulty replica's a quorum
         for (int replicaId = 1; replicaId < 4; replicaId++) {
-            locks.heard(write(place, replicaId, 1, NEW));
+            locks.heard(write(environment, replicaId, 1, NEW));
         }
         Certificate lock = shown(locks, 0, 0, 9).get(0);
         assertEquals(OLD, lock.digest());
-        assertTrue(lock.isValid(place.membership(), SignedKind.WRITE));
+        assertTrue(lock.isValid(environment.membership(), SignedKind.WRITE));
         assertEquals(List.of(), shown(locks, 5, 0, 9), "below the checkpoint");
         assertEquals(List.of(), shown(locks, 0, 1, 9), "another membership");
         assertEquals(List.of(), shown(locks, 0, 0, 0), "too new");
@@ -122,41 +122,41 @@ class MisbehaviourTest {
                 .toList();
     }
 
-    private static Vote write(Alone place, int replicaId, long regency, Digest value) {
-        return place.vote(replicaId, SignedKind.WRITE, new Slot(0, regency, 5), value);
+    private static Vote write(ByzantineFixture environment, int replicaId, long regency, Digest value) {
+        return environment.vote(replicaId, SignedKind.WRITE, new Slot(0, regency, 5), value);
     }
 
     /** With its own vote it has a quorum, and nobody else does. */
     @Test
     void aHoarderHidesItsLockFromTheNextLeaderAndShowsItToTheOneAfter() throws InvalidProtocolBufferException {
-        Alone place = new Alone(1, 4);
-        Hoarding misbehaviour = new Hoarding(new BehaviourContext(place));
+        ByzantineFixture environment = new ByzantineFixture(1, 4);
+        Hoarding misbehaviour = new Hoarding(new BehaviourContext(environment));
         Batch batch = Batch.of(List.of(ByteString.copyFromUtf8("one"), ByteString.copyFromUtf8("two")));
         Slot slot = new Slot(0, 0, 5);
         Message.Propose honest =
-                new Message.Propose(place.vote(Alone.FAULTY, SignedKind.PROPOSE, slot, batch.digest()), batch);
+                new Message.Propose(environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, slot, batch.digest()), batch);
         Message.Propose told = (Message.Propose) misbehaviour.instead(1, honest).get(0);
         assertEquals(List.of(told), misbehaviour.instead(2, honest));
         assertEquals(List.of(), misbehaviour.instead(3, honest));
         Digest value = told.vote().digest();
-        Message.VoteMessage own = new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.WRITE, slot, value));
+        Message.VoteMessage own = new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.WRITE, slot, value));
         assertEquals(List.of(), misbehaviour.instead(1, own));
-        misbehaviour.heard(1, new Message.VoteMessage(write(place, 1, 0, value)));
-        misbehaviour.heard(2, new Message.VoteMessage(write(place, 2, 0, value)));
-        assertEquals(List.of(), locksShown(place, misbehaviour, 1));
-        assertEquals(List.of(value.bytes()), locksShown(place, misbehaviour, 2));
+        misbehaviour.heard(1, new Message.VoteMessage(write(environment, 1, 0, value)));
+        misbehaviour.heard(2, new Message.VoteMessage(write(environment, 2, 0, value)));
+        assertEquals(List.of(), locksShown(environment, misbehaviour, 1));
+        assertEquals(List.of(value.bytes()), locksShown(environment, misbehaviour, 2));
         Slot next = new Slot(0, 1, 5);
-        Message.VoteMessage helpful = new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.ACCEPT, next, NEW));
+        Message.VoteMessage helpful = new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, next, NEW));
         assertEquals(List.of(), misbehaviour.instead(1, helpful), "it would be decided");
         Message.VoteMessage harmless =
-                new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
+                new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
         assertEquals(List.of(harmless), misbehaviour.instead(1, harmless));
     }
 
-    private static List<ByteString> locksShown(Alone place, Misbehaviour misbehaviour, long regency)
+    private static List<ByteString> locksShown(ByzantineFixture environment, Misbehaviour misbehaviour, long regency)
             throws InvalidProtocolBufferException {
         Vote vote =
-                place.vote(Alone.FAULTY, SignedKind.STOP_DATA, new Slot(0, regency, 0), Digest.of(ByteString.EMPTY));
+                environment.vote(ByzantineFixture.FAULTY, SignedKind.STOP_DATA, new Slot(0, regency, 0), Digest.of(ByteString.EMPTY));
         Message said = misbehaviour
                 .instead(1, new Message.StopData(new SignedStopData(vote, ByteString.EMPTY)))
                 .get(0);
@@ -168,26 +168,26 @@ class MisbehaviourTest {
     /** It may have forgotten the first. */
     @Test
     void whoTellsWhereItStandsIsToldSomethingElse() {
-        Alone place = new Alone(1, 4);
-        Recantation misbehaviour = new Recantation(new BehaviourContext(place));
+        ByzantineFixture environment = new ByzantineFixture(1, 4);
+        Recantation misbehaviour = new Recantation(new BehaviourContext(environment));
         Message.Propose first = new Message.Propose(
-                place.vote(Alone.FAULTY, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()), Batch.EMPTY);
+                environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()), Batch.EMPTY);
         assertEquals(List.of(first), misbehaviour.instead(1, first));
         misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 5, 0));
-        assertEquals(List.of(), place.ordering, "it has executed that");
+        assertEquals(List.of(), environment.ordering, "it has executed that");
         misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 4, 0));
         assertEquals(
                 first.vote().slot(),
-                ((Message.Propose) place.ordering.get(0)).vote().slot());
+                ((Message.Propose) environment.ordering.get(0)).vote().slot());
     }
 
     @Test
     void aFalseStopDataForgetsLocksShowsOldOnesAndClaimsLessOrMore() throws InvalidProtocolBufferException {
-        Alone place = new Alone(1, 4);
-        FalseStopData misbehaviour = new FalseStopData(new BehaviourContext(place));
-        misbehaviour.heard(1, new Message.VoteMessage(write(place, 1, 0, OLD)));
-        misbehaviour.heard(2, new Message.VoteMessage(write(place, 2, 0, OLD)));
-        SignedStopData honest = stopData(place, Alone.FAULTY);
+        ByzantineFixture environment = new ByzantineFixture(1, 4);
+        FalseStopData misbehaviour = new FalseStopData(new BehaviourContext(environment));
+        misbehaviour.heard(1, new Message.VoteMessage(write(environment, 1, 0, OLD)));
+        misbehaviour.heard(2, new Message.VoteMessage(write(environment, 2, 0, OLD)));
+        SignedStopData honest = stopData(environment, ByzantineFixture.FAULTY);
         TreeSet<String> told = new TreeSet<>();
         for (int i = 0; i < DRAWS; i++) {
             SignedStopData said = ((Message.StopData) misbehaviour
@@ -195,7 +195,7 @@ class MisbehaviourTest {
                             .get(0))
                     .data();
             assertEquals(Digest.of(said.body()), said.vote().digest());
-            assertTrue(place.membership().verifies(said.vote()));
+            assertTrue(environment.membership().verifies(said.vote()));
             StopDataBodyProto body = StopDataBodyProto.parseFrom(said.body());
             told.add("executed " + body.getExecutedCount());
             body.getUndecidedList().stream()
@@ -208,30 +208,30 @@ class MisbehaviourTest {
     }
 
     /** One sequence executed, the next one locked. */
-    private static SignedStopData stopData(Alone place, int replicaId) {
+    private static SignedStopData stopData(ByzantineFixture environment, int replicaId) {
         ByteString body = StopDataBodyProto.newBuilder()
-                .addExecuted(MessageCodec.encode(place.certificate(SignedKind.ACCEPT, new Slot(0, 3, 4), NEW)))
-                .addUndecided(MessageCodec.encode(place.certificate(SignedKind.WRITE, new Slot(0, 3, 5), NEW)))
+                .addExecuted(MessageCodec.encode(environment.certificate(SignedKind.ACCEPT, new Slot(0, 3, 4), NEW)))
+                .addUndecided(MessageCodec.encode(environment.certificate(SignedKind.WRITE, new Slot(0, 3, 5), NEW)))
                 .build()
                 .toByteString();
-        return new SignedStopData(place.vote(replicaId, SignedKind.STOP_DATA, REGENCY, Digest.of(body)), body);
+        return new SignedStopData(environment.vote(replicaId, SignedKind.STOP_DATA, REGENCY, Digest.of(body)), body);
     }
 
     @Test
     void aFalseSyncShowsOtherStopDatasAndItsLeaderGoesOnAsIfNothingBoundIt() {
         Set<String> shown = new TreeSet<>();
         for (int seed = 0; seed < DRAWS; seed++) {
-            Alone place = new Alone(seed, 4);
-            FalseSync misbehaviour = new FalseSync(new BehaviourContext(place));
-            List<SignedStopData> proofs = List.of(stopData(place, 0), stopData(place, 1), stopData(place, 2));
+            ByzantineFixture environment = new ByzantineFixture(seed, 4);
+            FalseSync misbehaviour = new FalseSync(new BehaviourContext(environment));
+            List<SignedStopData> proofs = List.of(stopData(environment, 0), stopData(environment, 1), stopData(environment, 2));
             Digest digest = Message.Sync.digest(proofs);
-            Message.Sync honest = new Message.Sync(place.vote(Alone.FAULTY, SignedKind.SYNC, REGENCY, digest), proofs);
+            Message.Sync honest = new Message.Sync(environment.vote(ByzantineFixture.FAULTY, SignedKind.SYNC, REGENCY, digest), proofs);
             List<Message> said = misbehaviour.instead(1, honest);
             Message.Sync sync = (Message.Sync) said.get(0);
-            assertTrue(place.membership().verifies(sync.vote()));
+            assertTrue(environment.membership().verifies(sync.vote()));
             shown.add(sync.equals(honest) ? "as it is" : kind(sync)); // a faulty replica's choice may be the truth
             assertEquals(hidden(said), hidden(misbehaviour.instead(2, honest)), "another proposal to the next");
-            assertBoundButProposedAnew(place, said);
+            assertBoundButProposedAnew(environment, said);
         }
         assertTrue(
                 shown.containsAll(Set.of("chosen", "too few", "one for all", "of another regency")), shown::toString);
@@ -253,12 +253,12 @@ class MisbehaviourTest {
     }
 
     /** In the sequence that was executed last and in the one that was locked. */
-    private static void assertBoundButProposedAnew(Alone place, List<Message> said) {
+    private static void assertBoundButProposedAnew(ByzantineFixture environment, List<Message> said) {
         for (long sequence : new long[] {4, 5}) {
             Slot slot = REGENCY.at(sequence);
-            Vote write = place.vote(Alone.FAULTY, SignedKind.WRITE, slot, Batch.EMPTY.digest());
-            Vote accept = place.vote(Alone.FAULTY, SignedKind.ACCEPT, slot, Batch.EMPTY.digest());
-            Vote propose = place.vote(Alone.FAULTY, SignedKind.PROPOSE, slot, Batch.EMPTY.digest());
+            Vote write = environment.vote(ByzantineFixture.FAULTY, SignedKind.WRITE, slot, Batch.EMPTY.digest());
+            Vote accept = environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, slot, Batch.EMPTY.digest());
+            Vote propose = environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, slot, Batch.EMPTY.digest());
             assertTrue(
                     said.containsAll(List.of(
                             new Message.Propose(propose, Batch.EMPTY),

@@ -18,7 +18,7 @@ import org.kingcobra.sim.check.Check.Answered;
 class BlameTest {
     private static final int CLIENT = 4;
 
-    private final Told told = new Told();
+    private final CheckFixture fixture = new CheckFixture();
 
     private SignedReply reply(int replica, long sequence, String leaf) {
         ByteString bytes = ByteString.copyFromUtf8(leaf);
@@ -27,14 +27,14 @@ class BlameTest {
                 sequence,
                 Digest.of(bytes),
                 List.of(answer),
-                Execution.tree(told.genesis.groupId(), sequence, List.of(answer)));
-        ByteString attestation = SignedReplies.attestation(told.genesis, replica, execution);
+                Execution.tree(fixture.genesis.groupId(), sequence, List.of(answer)));
+        ByteString attestation = SignedReplies.attestation(fixture.genesis, replica, execution);
         return SignedReplies.reply(
-                execution, 0, attestation, SignedReplies.sign(told.replicas.get(replica), attestation));
+                execution, 0, attestation, SignedReplies.sign(fixture.replicas.get(replica), attestation));
     }
 
     private void tell(int replica, SignedReply reply) {
-        told.checks.told(new Check.Told(told.nowMicros, CLIENT, replica, new OperationId(told.alice.id(), 1), reply));
+        fixture.checks.told(new Check.Told(fixture.nowMicros, CLIENT, replica, new OperationId(fixture.alice.id(), 1), reply));
     }
 
     private void tell(int replica, long sequence, String leaf) {
@@ -42,15 +42,15 @@ class BlameTest {
     }
 
     private void believe() {
-        told.executeEverywhere(told.signed(told.alice, 1, 1));
-        told.checks.answered(
-                new Answered(told.nowMicros, CLIENT, new OperationId(told.alice.id(), 1), List.of(Reply.DONE)));
+        fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
+        fixture.checks.answered(
+                new Answered(fixture.nowMicros, CLIENT, new OperationId(fixture.alice.id(), 1), List.of(Reply.DONE)));
     }
 
     private void blame(int replica) {
-        OperationId operation = new OperationId(told.alice.id(), 1);
-        told.checks.blamed(
-                told.nowMicros,
+        OperationId operation = new OperationId(fixture.alice.id(), 1);
+        fixture.checks.blamed(
+                fixture.nowMicros,
                 CLIENT,
                 new ReplicaFault(
                         ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
@@ -62,18 +62,18 @@ class BlameTest {
     }
 
     private boolean isOwed() {
-        return Told.ids(told.end()).contains("I11");
+        return CheckFixture.ids(fixture.end()).contains("I11");
     }
 
     private void expectOwed(boolean expected) {
         if (isOwed() != expected) {
-            throw new AssertionError("expected that blame is " + (expected ? "" : "not ") + "owed: " + told.end());
+            throw new AssertionError("expected that blame is " + (expected ? "" : "not ") + "owed: " + fixture.end());
         }
     }
 
     @Test
     void whoContradictsItsBatchBeforeOrAfterTheAnswerIsBelievedMustBeBlamed() {
-        tell(Told.FAULTY, 1, "false");
+        tell(CheckFixture.FAULTY, 1, "false");
         tell(0, 1, "truth");
         tell(1, 1, "truth");
         believe();
@@ -85,8 +85,8 @@ class BlameTest {
         tell(0, 1, "truth");
         tell(1, 1, "truth");
         believe();
-        tell(Told.FAULTY, 1, "false");
-        blame(Told.FAULTY);
+        tell(CheckFixture.FAULTY, 1, "false");
+        blame(CheckFixture.FAULTY);
         expectOwed(false);
     }
 
@@ -94,7 +94,7 @@ class BlameTest {
     void nobodyNeedBeBlamedForAnAnswerThatNobodyBelieves() {
         tell(0, 1, "truth");
         tell(1, 1, "truth");
-        tell(Told.FAULTY, 1, "false");
+        tell(CheckFixture.FAULTY, 1, "false");
         expectOwed(false);
     }
 
@@ -102,9 +102,9 @@ class BlameTest {
     void whatIsNotSignedOrNotOfTheBatchOrNotContradictedByEnoughProvesNothing() {
         tell(0, 1, "truth");
         believe();
-        tell(Told.FAULTY, 1, "false");
+        tell(CheckFixture.FAULTY, 1, "false");
         tell(1, 2, "truth of another batch");
-        tell(1, reply(Told.FAULTY, 1, "truth"));
+        tell(1, reply(CheckFixture.FAULTY, 1, "truth"));
         expectOwed(false);
         tell(1, 1, "truth");
         expectOwed(true);

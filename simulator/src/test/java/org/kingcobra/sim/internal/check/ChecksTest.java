@@ -39,11 +39,11 @@ import org.kingcobra.sim.internal.check.StateComparison.Determinism;
 
 /** Each invariant is told of a history that violates it, and finds that; and of one that does not, and is silent. */
 class ChecksTest {
-    private final Told told = new Told();
+    private final CheckFixture fixture = new CheckFixture();
 
     private void answer(Identity client, long first, String... results) {
         List<Reply> replies = List.of(results).stream().map(Reply::done).toList();
-        told.checks.answered(new Answered(told.nowMicros, 4, new OperationId(client.id(), first), replies));
+        fixture.checks.answered(new Answered(fixture.nowMicros, 4, new OperationId(client.id(), first), replies));
     }
 
     private static ByteString leaf(Execution execution, int index) {
@@ -52,29 +52,29 @@ class ChecksTest {
 
     @Test
     void aHistoryInWhichNothingIsWrongViolatesNothing() {
-        ByteString first = told.signed(told.alice, 1, 2);
-        ByteString second = told.signed(told.bob, 1, 1);
-        told.executeEverywhere(first, second);
-        told.nowMicros = 10;
-        answer(told.alice, 1, "1", "2");
-        answer(told.bob, 1, "3");
-        told.nowMicros = 20;
-        ByteString again = told.signed(told.alice, 3, 1);
-        told.executeEverywhere(first, again); // a copy of the first changes nothing
-        told.nowMicros = 30;
-        answer(told.alice, 3, "4");
-        told.checks.held(30, 0, new ResourceUsage(16, 20, 3));
-        told.expect();
+        ByteString first = fixture.signed(fixture.alice, 1, 2);
+        ByteString second = fixture.signed(fixture.bob, 1, 1);
+        fixture.executeEverywhere(first, second);
+        fixture.nowMicros = 10;
+        answer(fixture.alice, 1, "1", "2");
+        answer(fixture.bob, 1, "3");
+        fixture.nowMicros = 20;
+        ByteString again = fixture.signed(fixture.alice, 3, 1);
+        fixture.executeEverywhere(first, again); // a copy of the first changes nothing
+        fixture.nowMicros = 30;
+        answer(fixture.alice, 3, "4");
+        fixture.checks.held(30, 0, new ResourceUsage(16, 20, 3));
+        fixture.expect();
     }
 
     @Test
     void replicasThatExecuteDifferentBatchesDisagree() {
-        ByteString one = told.signed(told.alice, 1, 1);
-        ByteString other = told.signed(told.bob, 1, 1);
-        told.execute(0, one);
-        told.execute(1, other);
-        told.execute(2, one);
-        List<Violation> violations = told.end();
+        ByteString one = fixture.signed(fixture.alice, 1, 1);
+        ByteString other = fixture.signed(fixture.bob, 1, 1);
+        fixture.execute(0, one);
+        fixture.execute(1, other);
+        fixture.execute(2, one);
+        List<Violation> violations = fixture.end();
         assertEquals(
                 "replica 1 executed a batch of 1 envelopes, replica 0 another one of 1",
                 violations.get(0).what());
@@ -84,36 +84,36 @@ class ChecksTest {
 
     @Test
     void aReplicaThatTakesOverAStateOfNobodyDisagrees() {
-        told.executeEverywhere(told.signed(told.alice, 1, 1));
-        told.checks.restored(new Restored(5, 1, 1, Digest.ZERO));
-        told.expect("I1");
+        fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
+        fixture.checks.restored(new Restored(5, 1, 1, Digest.ZERO));
+        fixture.expect("I1");
     }
 
     @Test
     void whatAFaultyReplicaExecutesIsNobodysBusiness() {
-        ByteString one = told.signed(told.alice, 1, 1);
-        told.execute(Told.FAULTY, told.signed(told.bob, 1, 1));
-        told.execute(0, one);
-        told.execute(1, one);
-        told.execute(2, one);
-        told.expect();
+        ByteString one = fixture.signed(fixture.alice, 1, 1);
+        fixture.execute(CheckFixture.FAULTY, fixture.signed(fixture.bob, 1, 1));
+        fixture.execute(0, one);
+        fixture.execute(1, one);
+        fixture.execute(2, one);
+        fixture.expect();
     }
 
     @Test
     void anOperationThatItsOwnerHasNotSignedMustNotBeExecuted() {
-        told.executeEverywhere(told.secretly(told.alice, 1, 1));
-        List<Violation> violations = told.end();
-        assertEquals(Set.of("I2"), Told.ids(violations));
+        fixture.executeEverywhere(fixture.secretly(fixture.alice, 1, 1));
+        List<Violation> violations = fixture.end();
+        assertEquals(Set.of("I2"), CheckFixture.ids(violations));
         assertTrue(violations.get(0).what().contains("executed operation 1 of client "), violations.toString());
     }
 
     @Test
     void anOperationThatComesToSomethingElseTheSecondTimeWasExecutedTwice() {
-        ByteString envelope = told.signed(told.alice, 1, 1);
-        told.executeEverywhere(envelope);
-        Execution again = told.apply(0, envelope);
-        told.tell(0, List.of(envelope), Told.saying(again, List.of(oneMore(again))));
-        assertEquals("I3", told.checks.violations().get(0).invariant());
+        ByteString envelope = fixture.signed(fixture.alice, 1, 1);
+        fixture.executeEverywhere(envelope);
+        Execution again = fixture.apply(0, envelope);
+        fixture.tell(0, List.of(envelope), CheckFixture.saying(again, List.of(oneMore(again))));
+        assertEquals("I3", fixture.checks.violations().get(0).invariant());
     }
 
     /** An answer as it would be had the counter counted once more. */
@@ -126,172 +126,172 @@ class ChecksTest {
 
     @Test
     void aResultThatTheModelDoesNotPredictIsFound() {
-        ByteString envelope = told.signed(told.alice, 1, 1);
-        Execution honest = told.apply(0, envelope);
-        Execution wrong = Told.saying(honest, List.of(oneMore(honest)));
-        told.tell(0, List.of(envelope), wrong);
-        told.execute(1, envelope);
-        told.execute(2, envelope);
-        List<Violation> violations = told.end();
+        ByteString envelope = fixture.signed(fixture.alice, 1, 1);
+        Execution honest = fixture.apply(0, envelope);
+        Execution wrong = CheckFixture.saying(honest, List.of(oneMore(honest)));
+        fixture.tell(0, List.of(envelope), wrong);
+        fixture.execute(1, envelope);
+        fixture.execute(2, envelope);
+        List<Violation> violations = fixture.end();
         assertEquals("I6", violations.get(0).invariant(), violations.toString());
         assertTrue(violations.get(0).what().endsWith("came to '2' where it should come to '1'"));
     }
 
     @Test
     void aClientThatIsToldOfAnotherResultIsFound() {
-        told.executeEverywhere(told.signed(told.alice, 1, 1));
-        answer(told.alice, 1, "7");
-        told.expect("I6");
+        fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
+        answer(fixture.alice, 1, "7");
+        fixture.expect("I6");
     }
 
     @Test
     void aClientThatIsToldOfWhatNobodyExecutedIsFound() {
-        told.signed(told.alice, 1, 1);
-        answer(told.alice, 1, "1");
-        told.expect("I6");
+        fixture.signed(fixture.alice, 1, 1);
+        answer(fixture.alice, 1, "1");
+        fixture.expect("I6");
     }
 
     @Test
     void anOperationThatStandsBeforeOneThatHadEndedIsFound() {
-        ByteString early = told.signed(told.alice, 1, 1);
-        told.nowMicros = 20;
-        ByteString late = told.signed(told.bob, 1, 1);
-        told.executeEverywhere(late);
-        told.executeEverywhere(early);
-        told.nowMicros = 10;
-        answer(told.alice, 1, "2");
-        told.nowMicros = 30;
-        answer(told.bob, 1, "1");
-        told.expect("I7");
+        ByteString early = fixture.signed(fixture.alice, 1, 1);
+        fixture.nowMicros = 20;
+        ByteString late = fixture.signed(fixture.bob, 1, 1);
+        fixture.executeEverywhere(late);
+        fixture.executeEverywhere(early);
+        fixture.nowMicros = 10;
+        answer(fixture.alice, 1, "2");
+        fixture.nowMicros = 30;
+        answer(fixture.bob, 1, "1");
+        fixture.expect("I7");
     }
 
     @Test
     void aReplicaThatLacksWhatAClientWasToldOfIsFound() {
-        ByteString envelope = told.signed(told.alice, 1, 1);
-        told.execute(0, envelope);
-        told.execute(1, envelope);
-        answer(told.alice, 1, "1");
-        List<Violation> violations = told.end();
-        assertEquals(Set.of("I8"), Told.ids(violations));
+        ByteString envelope = fixture.signed(fixture.alice, 1, 1);
+        fixture.execute(0, envelope);
+        fixture.execute(1, envelope);
+        answer(fixture.alice, 1, "1");
+        List<Violation> violations = fixture.end();
+        assertEquals(Set.of("I8"), CheckFixture.ids(violations));
         assertEquals(2, violations.get(0).node());
     }
 
     @Test
     void anOperationThatDoesNotEndIsFound() {
-        told.checks.ended(new Ending(99, List.of(), List.of(new Unanswered(4, 3, 7))));
+        fixture.checks.ended(new Ending(99, List.of(), List.of(new Unanswered(4, 3, 7))));
         assertEquals(
                 "I9 at 99 us, node 4: operation 3 has waited since 7 us and everything is healed",
-                told.checks.violations().get(0).toString());
+                fixture.checks.violations().get(0).toString());
     }
 
     @Test
     void evidenceAgainstACorrectReplicaIsFound() {
-        Vote one = told.vote(1, SignedKind.WRITE, "a");
-        told.checks.reported(1, 0, new Evidence.Equivocation(one, told.vote(1, SignedKind.WRITE, "b")));
-        told.expect("I10");
+        Vote one = fixture.vote(1, SignedKind.WRITE, "a");
+        fixture.checks.reported(1, 0, new Evidence.Equivocation(one, fixture.vote(1, SignedKind.WRITE, "b")));
+        fixture.expect("I10");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aHiddenLockOfAnHonestReplicaIsFoundAlthoughNobodyReportsIt(boolean isAcceptFirst) {
         ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), List.of()));
-        Vote later = told.membership.sign(
+        Vote later = fixture.membership.sign(
                 1,
-                told.replicas.get(1),
+                fixture.replicas.get(1),
                 SignedKind.STOP_DATA,
-                new Slot(0, Told.SLOT.regency() + 1, 0),
+                new Slot(0, CheckFixture.SLOT.regency() + 1, 0),
                 Digest.of(body));
         List<Message> pair = List.of(
-                new Message.VoteMessage(told.vote(1, SignedKind.ACCEPT, "a")),
+                new Message.VoteMessage(fixture.vote(1, SignedKind.ACCEPT, "a")),
                 new Message.StopData(new Message.SignedStopData(later, body)));
-        told.checks.said(1, 1, pair.get(isAcceptFirst ? 0 : 1));
-        assertFalse(Told.ids(told.checks.violations()).contains("I10"));
-        told.checks.said(2, 1, pair.get(isAcceptFirst ? 1 : 0));
-        assertTrue(Told.ids(told.checks.violations()).contains("I10"));
+        fixture.checks.said(1, 1, pair.get(isAcceptFirst ? 0 : 1));
+        assertFalse(CheckFixture.ids(fixture.checks.violations()).contains("I10"));
+        fixture.checks.said(2, 1, pair.get(isAcceptFirst ? 1 : 0));
+        assertTrue(CheckFixture.ids(fixture.checks.violations()).contains("I10"));
     }
 
     @Test
     void evidenceThatDoesNotVerifyIsFound() {
-        Vote one = told.vote(Told.FAULTY, SignedKind.WRITE, "a");
-        told.checks.reported(1, 0, new Evidence.Equivocation(one, one));
-        told.expect("I10");
+        Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a");
+        fixture.checks.reported(1, 0, new Evidence.Equivocation(one, one));
+        fixture.expect("I10");
     }
 
     @Test
     void whoProposesWhatAClientSignedIsNoForger() {
-        Batch batch = Batch.of(List.of(told.signed(told.alice, 1, 1)));
-        Vote proposal = told.membership.sign(
-                Told.FAULTY, told.replicas.get(Told.FAULTY), SignedKind.PROPOSE, Told.SLOT, batch.digest());
-        told.checks.reported(1, 0, new Evidence.ForgedEnvelope(proposal, batch, 0));
-        assertEquals(Set.of("I10"), Told.ids(told.checks.violations()));
+        Batch batch = Batch.of(List.of(fixture.signed(fixture.alice, 1, 1)));
+        Vote proposal = fixture.membership.sign(
+                CheckFixture.FAULTY, fixture.replicas.get(CheckFixture.FAULTY), SignedKind.PROPOSE, CheckFixture.SLOT, batch.digest());
+        fixture.checks.reported(1, 0, new Evidence.ForgedEnvelope(proposal, batch, 0));
+        assertEquals(Set.of("I10"), CheckFixture.ids(fixture.checks.violations()));
     }
 
     @Test
     void evidenceAgainstTheFaultyReplicaIsWelcome() {
-        Vote one = told.vote(Told.FAULTY, SignedKind.WRITE, "a");
-        told.checks.reported(1, 0, new Evidence.Equivocation(one, told.vote(Told.FAULTY, SignedKind.WRITE, "b")));
-        told.expect();
+        Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a");
+        fixture.checks.reported(1, 0, new Evidence.Equivocation(one, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b")));
+        fixture.expect();
     }
 
     @Test
     void aClientsProofAgainstACorrectReplicaIsFound() {
-        told.checks.blamed(1, 4, blame(0, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH));
-        told.expect("I10");
+        fixture.checks.blamed(1, 4, blame(0, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH));
+        fixture.expect("I10");
     }
 
     @Test
     void aClientMayHoldProofAgainstTheFaultyReplicaAndSuspectAnybody() {
-        told.checks.blamed(1, 4, blame(Told.FAULTY, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH));
-        told.checks.blamed(1, 4, blame(0, ReplicaFault.Kind.LEFT_OUT_A_BATCH));
-        told.expect();
+        fixture.checks.blamed(1, 4, blame(CheckFixture.FAULTY, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH));
+        fixture.checks.blamed(1, 4, blame(0, ReplicaFault.Kind.LEFT_OUT_A_BATCH));
+        fixture.expect();
     }
 
     private ReplicaFault blame(int replica, ReplicaFault.Kind kind) {
-        OperationId operation = new OperationId(told.alice.id(), 1);
+        OperationId operation = new OperationId(fixture.alice.id(), 1);
         return new ReplicaFault(kind, replica, operation, ByteString.EMPTY, List.of(), Reply.DONE);
     }
 
     @Test
     void whatGrowsBeyondItsLimitIsFound() {
-        told.checks.held(1, 0, new ResourceUsage(17, 0, 0));
-        told.expect("I13");
-        assertEquals(1, told.checks.violations().size());
-        told.checks.held(1, 1, new ResourceUsage(0, 21, 0));
-        told.checks.held(1, 2, new ResourceUsage(0, 0, 9));
-        assertEquals(3, told.checks.violations().size());
-        told.checks.held(1, Told.FAULTY, new ResourceUsage(1_000, 1_000, 1_000));
-        assertEquals(3, told.checks.violations().size());
+        fixture.checks.held(1, 0, new ResourceUsage(17, 0, 0));
+        fixture.expect("I13");
+        assertEquals(1, fixture.checks.violations().size());
+        fixture.checks.held(1, 1, new ResourceUsage(0, 21, 0));
+        fixture.checks.held(1, 2, new ResourceUsage(0, 0, 9));
+        assertEquals(3, fixture.checks.violations().size());
+        fixture.checks.held(1, CheckFixture.FAULTY, new ResourceUsage(1_000, 1_000, 1_000));
+        assertEquals(3, fixture.checks.violations().size());
     }
 
     @Test
     void whoStartsFromItsOlderSnapshotMayKnowItsVotesBehindBothUntilItHasComeToTheNewerAgain() {
         ResourceUsage behindTwo = new ResourceUsage(0, 40, 0);
-        told.checks.stabilised(1, 0, 16);
-        told.checks.began(
+        fixture.checks.stabilised(1, 0, 16);
+        fixture.checks.began(
                 2, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
-        told.checks.stabilised(3, 0, 8);
-        told.checks.held(3, 0, behindTwo);
-        assertEquals(List.of(), told.checks.violations());
-        told.checks.held(4, 0, new ResourceUsage(0, 41, 0));
-        told.expect("I13");
-        told.checks.stabilised(5, 0, 16);
-        told.checks.held(5, 0, behindTwo);
-        assertEquals(2, told.checks.violations().size());
+        fixture.checks.stabilised(3, 0, 8);
+        fixture.checks.held(3, 0, behindTwo);
+        assertEquals(List.of(), fixture.checks.violations());
+        fixture.checks.held(4, 0, new ResourceUsage(0, 41, 0));
+        fixture.expect("I13");
+        fixture.checks.stabilised(5, 0, 16);
+        fixture.checks.held(5, 0, behindTwo);
+        assertEquals(2, fixture.checks.violations().size());
     }
 
     @Test
     void whatSomebodyKeepsWhoHasForgottenItsVotesIsBoundedToo() {
-        told.amnesiac.add(0);
-        told.checks.held(1, 0, new ResourceUsage(17, 0, 0));
-        told.expect("I13");
+        fixture.amnesiac.add(0);
+        fixture.checks.held(1, 0, new ResourceUsage(17, 0, 0));
+        fixture.expect("I13");
     }
 
     @Test
     void statesThatDifferAtTheEndAreFoundThoughNothingTellsOfThem() {
-        told.executeEverywhere(told.signed(told.alice, 1, 1));
-        told.hide(1);
-        List<Violation> violations = told.end();
-        assertEquals(Set.of("I1"), Told.ids(violations));
+        fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
+        fixture.hide(1);
+        List<Violation> violations = fixture.end();
+        assertEquals(Set.of("I1"), CheckFixture.ids(violations));
         assertTrue(
                 violations.get(0).what().startsWith("replica 1 and replica 0 end with different states"),
                 violations.toString());
@@ -299,29 +299,29 @@ class ChecksTest {
 
     @Test
     void whoSuspectsACorrectReplicaIsFound() {
-        told.checks.suspected(1, 0, Told.FAULTY, "misbehaves");
-        told.checks.suspected(1, Told.FAULTY, 0, "says so");
-        told.expect();
-        told.checks.suspected(2, 0, 1, "gave a false piece");
-        told.expect("I10");
+        fixture.checks.suspected(1, 0, CheckFixture.FAULTY, "misbehaves");
+        fixture.checks.suspected(1, CheckFixture.FAULTY, 0, "says so");
+        fixture.expect();
+        fixture.checks.suspected(2, 0, 1, "gave a false piece");
+        fixture.expect("I10");
     }
 
     @Test
     void whoHasForgottenItsVotesIsAccusedNoMoreThanOthersUnlessItDoesNotKnow() {
-        told.amnesiac.add(1);
-        told.deceived.add(1);
-        told.checks.suspected(1, 0, 1, "says so");
-        told.expect();
-        told.deceived.clear();
-        told.checks.suspected(2, 0, 1, "says so");
-        told.expect("I10");
+        fixture.amnesiac.add(1);
+        fixture.deceived.add(1);
+        fixture.checks.suspected(1, 0, 1, "says so");
+        fixture.expect();
+        fixture.deceived.clear();
+        fixture.checks.suspected(2, 0, 1, "says so");
+        fixture.expect("I10");
     }
 
     @Test
     void aReplicaThatDivergesIsFoundAndMustBeRepaired() {
-        told.checks.diverged(1, 0, 8);
-        told.checks.restored(new Restored(2, 0, 0, Digest.ZERO));
-        told.expect("I1", "I9");
+        fixture.checks.diverged(1, 0, 8);
+        fixture.checks.restored(new Restored(2, 0, 0, Digest.ZERO));
+        fixture.expect("I1", "I9");
     }
 
     @Test
@@ -335,9 +335,9 @@ class ChecksTest {
     @Test
     void ofEachInvariantTheFirstViolationsAreEnough() {
         for (int i = 0; i < 10; i++) {
-            told.checks.held(i, 0, new ResourceUsage(17, 0, 0));
+            fixture.checks.held(i, 0, new ResourceUsage(17, 0, 0));
         }
-        assertEquals(Violations.EACH_MAX, told.checks.violations().size());
+        assertEquals(Violations.EACH_MAX, fixture.checks.violations().size());
         assertThrows(IllegalArgumentException.class, () -> new Violation("I27", 0, 0, 0, "of nothing"));
     }
 }

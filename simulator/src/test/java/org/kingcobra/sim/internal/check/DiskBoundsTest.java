@@ -22,24 +22,24 @@ class DiskBoundsTest {
     /** So many have to settle after a checkpoint before nothing of an earlier one is needed. */
     private static final int SETTLED_AFTER = 4;
 
-    private final Told told = new Told();
-    private final SimDisk disk = told.disks.get(0);
+    private final CheckFixture fixture = new CheckFixture();
+    private final SimDisk disk = fixture.disks.get(0);
     private long checkpoints;
 
     private void pass() {
-        long until = told.queue.nowMicros() + 1_000_000;
+        long until = fixture.queue.nowMicros() + 1_000_000;
         boolean more = true;
         while (more) {
-            more = told.queue.runNext(until);
+            more = fixture.queue.runNext(until);
         }
     }
 
     private static String snapshot(long checkpoint) {
-        return DiskBounds.snapshotFile(checkpoint * Told.SETTINGS.checkpointInterval());
+        return DiskBounds.snapshotFile(checkpoint * CheckFixture.SETTINGS.checkpointInterval());
     }
 
     private void look() {
-        told.checks.held(told.queue.nowMicros(), 0, NOTHING);
+        fixture.checks.held(fixture.queue.nowMicros(), 0, NOTHING);
     }
 
     /** A new segment after each, as a log begins it; whether it deletes is the caller's business. */
@@ -47,7 +47,7 @@ class DiskBoundsTest {
         checkpoints++;
         disk.append(snapshot(checkpoints), RECORD);
         disk.append("log-" + checkpoints, RECORD);
-        told.checks.stabilised(told.queue.nowMicros(), 0, checkpoints * Told.SETTINGS.checkpointInterval());
+        fixture.checks.stabilised(fixture.queue.nowMicros(), 0, checkpoints * CheckFixture.SETTINGS.checkpointInterval());
         disk.sync(() -> {});
         pass();
         look();
@@ -60,14 +60,14 @@ class DiskBoundsTest {
     }
 
     private void expectOnly(String what) {
-        List<Violation> violations = told.checks.violations();
+        List<Violation> violations = fixture.checks.violations();
         assertTrue(!violations.isEmpty(), "nothing was found");
         assertEquals("I13", violations.get(0).invariant());
         assertTrue(violations.get(0).what().contains(what), violations.toString());
     }
 
     private void expectNothing() {
-        assertEquals(List.of(), told.checks.violations());
+        assertEquals(List.of(), fixture.checks.violations());
     }
 
     @Test
@@ -90,7 +90,7 @@ class DiskBoundsTest {
     void aSnapshotThatIsNeverFinishedDoesNotExcuseAnOldFile() {
         disk.append("log-left", RECORD);
         for (int i = 0; i < 2 * (SETTLED_AFTER + 2); i++) {
-            told.checks.stabilised(told.queue.nowMicros(), 0, ++checkpoints * Told.SETTINGS.checkpointInterval());
+            fixture.checks.stabilised(fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval());
             disk.sync(() -> {});
             pass();
             look();
@@ -117,7 +117,7 @@ class DiskBoundsTest {
         }
         disk.setFailing(false);
         for (int i = 0; i < SETTLED_AFTER + 3; i++) {
-            told.checks.stabilised(told.queue.nowMicros(), 0, ++checkpoints * Told.SETTINGS.checkpointInterval());
+            fixture.checks.stabilised(fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval());
             look();
         }
         expectNothing();
@@ -143,7 +143,7 @@ class DiskBoundsTest {
     void aSnapshotOfALaterCheckpointThatACrashLeavesMayStayUntilThatHasSettledAgain() {
         checkpoints = 7;
         disk.append(snapshot(8), RECORD);
-        told.checks.stabilised(told.queue.nowMicros(), 0, 8L * Told.SETTINGS.checkpointInterval());
+        fixture.checks.stabilised(fixture.queue.nowMicros(), 0, 8L * CheckFixture.SETTINGS.checkpointInterval());
         pass();
         crashAndStart();
         checkpoints = 4; // by a state of others who are behind
@@ -154,9 +154,9 @@ class DiskBoundsTest {
     }
 
     private void crashAndStart() {
-        told.checks.crashed(told.queue.nowMicros(), 0);
-        told.checks.began(
-                told.queue.nowMicros(),
+        fixture.checks.crashed(fixture.queue.nowMicros(), 0);
+        fixture.checks.began(
+                fixture.queue.nowMicros(),
                 0,
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
     }

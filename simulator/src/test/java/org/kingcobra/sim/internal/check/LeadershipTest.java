@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
@@ -24,12 +25,12 @@ import org.kingcobra.sim.check.Violation;
 
 /** I18 and I19: common rules, and leaders who are left for nothing. Seat 0 leads first. */
 class LeadershipTest {
-    private static final long TIMEOUT = Told.SETTINGS.leaderTimeoutMicros();
+    private static final long TIMEOUT = CheckFixture.SETTINGS.leaderTimeoutMicros();
 
-    private final Told told = new Told();
+    private final CheckFixture fixture = new CheckFixture();
 
     private void expect(String... whats) {
-        List<Violation> violations = told.checks.violations();
+        List<Violation> violations = fixture.checks.violations();
         assertEquals(whats.length, violations.size(), violations.toString());
         for (int i = 0; i < whats.length; i++) {
             assertTrue(violations.get(i).toString().contains(whats[i]), violations.toString());
@@ -37,60 +38,60 @@ class LeadershipTest {
     }
 
     private void stop(int replicaId, long regency) {
-        Vote vote = told.membership.sign(
-                replicaId, told.replicas.get(replicaId), SignedKind.STOP, new Slot(0, regency, 0), Digest.ZERO);
-        told.checks.said(told.nowMicros, replicaId, new Message.Stop(vote));
+        Vote vote = fixture.membership.sign(
+                replicaId, fixture.replicas.get(replicaId), SignedKind.STOP, new Slot(0, regency, 0), Digest.ZERO);
+        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Stop(vote));
     }
 
     /** The replica sends SUSPECT for the leader before this regency. */
     private void suspect(int replicaId, long regency) {
-        told.checks.said(told.nowMicros, replicaId, new Message.Suspect(0, regency - 1));
+        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Suspect(0, regency - 1));
     }
 
     @Test
     void aStopNeedsAQuorumOfSuspicionsHoweverLateTheLeaderIs() {
-        told.checks.arrived(1, told.signed(told.alice, 1, 1));
-        told.nowMicros += TIMEOUT;
+        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         stop(1, 1);
         expect("replica 1 leaves replica 0");
     }
 
     private void write(int replicaId, Slot slot) {
-        Vote vote = told.membership
+        Vote vote = fixture.membership
                 .numbered(slot.membership())
-                .sign(replicaId, told.replicas.get(replicaId), SignedKind.WRITE, slot, Digest.ZERO);
-        told.checks.said(told.nowMicros, replicaId, new Message.VoteMessage(vote));
+                .sign(replicaId, fixture.replicas.get(replicaId), SignedKind.WRITE, slot, Digest.ZERO);
+        fixture.checks.said(fixture.nowMicros, replicaId, new Message.VoteMessage(vote));
     }
 
     private void judge(int replicaId, Verdict verdict) {
-        told.checks.judged(new Judged(told.nowMicros, replicaId, 3, Digest.ZERO, verdict));
+        fixture.checks.judged(new Judged(fixture.nowMicros, replicaId, 3, Digest.ZERO, verdict));
     }
 
     @Test
     void aLeaderIsLeftWhoHasLetAnEnvelopeWait() {
-        told.checks.arrived(1, told.signed(told.alice, 1, 1));
-        told.nowMicros += TIMEOUT;
+        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         expect();
     }
 
     @Test
     void aLeaderIsLeftTooSoon() {
-        told.checks.arrived(1, told.signed(told.alice, 1, 1));
-        told.nowMicros += TIMEOUT / 2;
+        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.nowMicros += TIMEOUT / 2;
         suspect(1, 1);
         expect("I19 at " + TIMEOUT / 2 + " us, node 1: replica 1 suspects the leader");
     }
 
     @Test
     void whatWasExecutedInTimeIsNoReason() {
-        ByteString envelope = told.signed(told.alice, 1, 1);
-        told.checks.arrived(1, envelope);
-        told.spent = true;
-        told.execute(1, envelope);
-        told.checks.arrived(1, envelope); // again, as clients do
-        told.nowMicros += 2 * TIMEOUT;
+        ByteString envelope = fixture.signed(fixture.alice, 1, 1);
+        fixture.checks.arrived(1, envelope);
+        fixture.spent = true;
+        fixture.execute(1, envelope);
+        fixture.checks.arrived(1, envelope); // again, as clients do
+        fixture.nowMicros += 2 * TIMEOUT;
         suspect(1, 1);
         expect("I19");
     }
@@ -98,15 +99,15 @@ class LeadershipTest {
     @Test
     void aVoteThatComesToNothingIsAReason() {
         write(1, new Slot(0, 0, 1));
-        told.nowMicros += TIMEOUT;
+        fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         expect();
     }
 
     @Test
     void whoeverJoinsOthersNeedsNoReason() {
-        told.checks.arrived(1, told.signed(told.alice, 1, 1));
-        told.nowMicros += TIMEOUT;
+        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         suspect(2, 1);
         stop(1, 1);
@@ -123,21 +124,21 @@ class LeadershipTest {
 
     @Test
     void aFaultyLeaderMayBeLeftAtAnyTime() {
-        told.checks.arrived(1, told.signed(told.alice, 1, 1));
-        told.nowMicros += TIMEOUT;
-        suspect(1, Told.FAULTY);
-        suspect(2, Told.FAULTY);
-        stop(1, Told.FAULTY);
-        told.nowMicros += 1;
-        stop(1, Told.FAULTY + 1);
+        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.nowMicros += TIMEOUT;
+        suspect(1, CheckFixture.FAULTY);
+        suspect(2, CheckFixture.FAULTY);
+        stop(1, CheckFixture.FAULTY);
+        fixture.nowMicros += 1;
+        stop(1, CheckFixture.FAULTY + 1);
         expect();
     }
 
     @Test
     void whatAnEarlierRunHasDecidedMayBeSaidAtOnce() {
-        Vote vote = told.membership.sign(1, told.replicas.get(1), SignedKind.STOP, new Slot(0, 1, 0), Digest.ZERO);
+        Vote vote = fixture.membership.sign(1, fixture.replicas.get(1), SignedKind.STOP, new Slot(0, 1, 0), Digest.ZERO);
         List<LogRecord> records = List.of(new LogRecord.Stopped(vote));
-        told.checks.began(
+        fixture.checks.began(
                 0, 1, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records));
         stop(1, 1);
         expect();
@@ -146,9 +147,9 @@ class LeadershipTest {
     @Test
     void whatWasSaidBeforeACrashWasSaidThoughTheDiskHasForgottenIt() {
         stop(0, 1); // the leader itself
-        Vote earlier = told.membership.sign(0, told.replicas.get(0), SignedKind.STOP, new Slot(0, 0, 0), Digest.ZERO);
+        Vote earlier = fixture.membership.sign(0, fixture.replicas.get(0), SignedKind.STOP, new Slot(0, 0, 0), Digest.ZERO);
         List<LogRecord> records = List.of(new LogRecord.Stopped(earlier));
-        told.checks.began(
+        fixture.checks.began(
                 0, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records));
         stop(1, 1);
         expect("is not in its log"); // Only the lost record is reported, and not the follower's STOP.
@@ -156,22 +157,22 @@ class LeadershipTest {
 
     @Test
     void whatAFailingDiskHasHeldUpMayBeSaidLate() {
-        told.disks.get(1).setFailing(true);
-        told.disks.get(1).append("log-1", ByteString.copyFromUtf8("a record"));
+        fixture.disks.get(1).setFailing(true);
+        fixture.disks.get(1).append("log-1", ByteString.copyFromUtf8("a record"));
         suspect(1, 1);
         expect();
     }
 
     @Test
     void aRegencyThatDoesNotStartIsLeftAfterATimeout() {
-        told.checks.arrived(1, told.signed(told.alice, 1, 1));
-        told.nowMicros += TIMEOUT;
+        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         suspect(2, 1);
         stop(1, 1);
-        told.execute(1, told.secretly(told.alice, 1, 1));
-        told.spent = true;
-        told.nowMicros += 3 * TIMEOUT;
+        fixture.execute(1, fixture.secretly(fixture.alice, 1, 1));
+        fixture.spent = true;
+        fixture.nowMicros += 3 * TIMEOUT;
         suspect(1, 3);
         expect();
     }
@@ -180,7 +181,7 @@ class LeadershipTest {
     void aBatchHasOneVerdictAtASequence() {
         judge(0, Verdict.VALID);
         judge(1, Verdict.VALID);
-        judge(Told.FAULTY, Verdict.INVALID);
+        judge(CheckFixture.FAULTY, Verdict.INVALID);
         expect();
         judge(2, Verdict.INVALID);
         expect("I18 at 0 us, node 2, sequence 3: replica 2 takes a batch for INVALID, and replica 0 for VALID");
@@ -188,14 +189,14 @@ class LeadershipTest {
 
     @Test
     void aMembershipDecidesFromAWindowAfterItsOrderOn() {
-        ByteString rejoin = new EnvelopeSigner(told.genesis.groupId(), told.replicas.get(2))
+        ByteString rejoin = new EnvelopeSigner(fixture.genesis.groupId(), fixture.replicas.get(2))
                 .sign(
                         1,
                         1,
                         List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(Digest.ZERO.bytes()))));
-        told.apply(1, rejoin);
-        told.execute(1); // the first batch that the checks hear of
-        long first = 2L + Told.SETTINGS.window();
+        fixture.apply(1, rejoin);
+        fixture.execute(1); // the first batch that the checks hear of
+        long first = 2L + CheckFixture.SETTINGS.window();
         write(1, new Slot(0, 0, first - 1));
         write(1, new Slot(1, 0, first));
         expect();

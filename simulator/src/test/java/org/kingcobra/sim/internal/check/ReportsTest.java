@@ -17,136 +17,136 @@ import org.kingcobra.bft.model.Digest;
 
 /** I11: what a correct replica must report, and what it need not. */
 class ReportsTest {
-    private final Told told = new Told();
+    private final CheckFixture fixture = new CheckFixture();
 
     @Test
     void whoVotesTwiceBeforeOnesEyesMustBeReported() {
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
-        told.expect("I11");
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
+        fixture.expect("I11");
     }
 
     @Test
     void whoVotesTwiceBeforeDifferentEyesNeedNotBeReported() {
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
-        hear(1, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
-        hear(0, told.vote(Told.FAULTY, SignedKind.ACCEPT, "b"));
-        told.expect();
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
+        hear(1, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "b"));
+        fixture.expect();
     }
 
     @Test
     void whoHasCrashedMayHaveForgottenWhatItHeard() {
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
-        told.checks.crashed(1, 0);
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
-        told.expect();
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
+        fixture.checks.crashed(1, 0);
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
+        fixture.expect();
     }
 
     @Test
     void whoVotedTwiceAndWasReportedIsSettled() {
-        Vote one = told.vote(Told.FAULTY, SignedKind.ACCEPT, "a");
-        Vote other = told.vote(Told.FAULTY, SignedKind.ACCEPT, "b");
+        Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "a");
+        Vote other = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "b");
         hear(0, one);
         hear(0, other);
-        told.checks.reported(1, 0, new Evidence.Equivocation(one, other));
-        told.expect();
+        fixture.checks.reported(1, 0, new Evidence.Equivocation(one, other));
+        fixture.expect();
     }
 
     @Test
     void whatAFaultyReplicaReportsOrAnotherOneExcusesNobodyWhoHeardBoth() {
-        Vote one = told.vote(Told.FAULTY, SignedKind.ACCEPT, "a");
-        Vote other = told.vote(Told.FAULTY, SignedKind.ACCEPT, "b");
+        Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "a");
+        Vote other = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "b");
         hear(0, one);
         hear(0, other);
-        told.checks.reported(1, Told.FAULTY, new Evidence.Equivocation(one, other));
-        told.checks.reported(1, 1, new Evidence.Equivocation(one, other));
-        told.expect("I11");
+        fixture.checks.reported(1, CheckFixture.FAULTY, new Evidence.Equivocation(one, other));
+        fixture.checks.reported(1, 1, new Evidence.Equivocation(one, other));
+        fixture.expect("I11");
     }
 
     @Test
     void whoHasForgottenEarlierRunsReportsWhatItHearsInThisOne() {
-        told.amnesiac.add(0);
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
-        told.expect("I11");
+        fixture.amnesiac.add(0);
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
+        fixture.expect("I11");
     }
 
     @Test
     void whoHasRestartedReportsWhatItHearsFromThenOn() {
-        told.checks.crashed(1, 0);
+        fixture.checks.crashed(1, 0);
         begin(0);
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
-        told.expect("I11");
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
+        fixture.expect("I11");
     }
 
     private void begin(int replicaId) {
-        told.checks.began(
-                told.nowMicros,
+        fixture.checks.began(
+                fixture.nowMicros,
                 replicaId,
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
     }
 
     @Test
     void whoJustHeardOfItHasTimeToReport() {
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
-        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
-        assertEquals(List.of(), told.end());
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
+        hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
+        assertEquals(List.of(), fixture.end());
     }
 
     @Test
     void aLeaderThatProposesTwiceMustBeReported() {
-        propose(0, told.signed(told.alice, 1, 1));
-        propose(0, told.signed(told.bob, 1, 1));
-        told.expect("I11");
+        propose(0, fixture.signed(fixture.alice, 1, 1));
+        propose(0, fixture.signed(fixture.bob, 1, 1));
+        fixture.expect("I11");
     }
 
     @Test
     void aProposalThatCouldNotBeUsedBindsNobody() {
-        told.keeps = false;
-        propose(0, told.signed(told.alice, 1, 1));
-        told.keeps = true;
-        propose(0, told.signed(told.bob, 1, 1));
-        told.expect();
+        fixture.keeps = false;
+        propose(0, fixture.signed(fixture.alice, 1, 1));
+        fixture.keeps = true;
+        propose(0, fixture.signed(fixture.bob, 1, 1));
+        fixture.expect();
     }
 
     @Test
     void proposalsOfWhatIsExecutedAreOfNoAccount() {
-        ByteString first = told.signed(told.alice, 1, 1);
+        ByteString first = fixture.signed(fixture.alice, 1, 1);
         propose(0, first);
-        told.executeEverywhere(first);
-        propose(0, told.signed(told.bob, 1, 1));
-        told.expect();
+        fixture.executeEverywhere(first);
+        propose(0, fixture.signed(fixture.bob, 1, 1));
+        fixture.expect();
     }
 
     @Test
     void aProposalOfAForgedEnvelopeMustBeReportedByWhoJudgesIt() {
         propose(0, forged());
-        told.expect("I11");
+        fixture.expect("I11");
     }
 
     @Test
     void aProposalOfAForgedEnvelopeMayStayUnjudged() {
-        told.judges = false;
+        fixture.judges = false;
         propose(0, forged());
-        told.expect();
+        fixture.expect();
     }
 
     /** Her envelope with another signature, which is what it ends with. */
     private ByteString forged() {
-        byte[] bytes = told.secretly(told.alice, 1, 1).toByteArray();
+        byte[] bytes = fixture.secretly(fixture.alice, 1, 1).toByteArray();
         bytes[bytes.length - 1]++;
         return ByteString.copyFrom(bytes);
     }
 
     private void propose(int replicaId, ByteString envelope) {
         Batch batch = Batch.of(List.of(envelope));
-        Vote vote = told.membership.sign(
-                Told.FAULTY, told.replicas.get(Told.FAULTY), SignedKind.PROPOSE, Told.SLOT, batch.digest());
-        told.checks.heard(told.nowMicros, replicaId, new Message.Propose(vote, batch));
+        Vote vote = fixture.membership.sign(
+                CheckFixture.FAULTY, fixture.replicas.get(CheckFixture.FAULTY), SignedKind.PROPOSE, CheckFixture.SLOT, batch.digest());
+        fixture.checks.heard(fixture.nowMicros, replicaId, new Message.Propose(vote, batch));
     }
 
     private void hear(int replicaId, Vote vote) {
-        told.checks.heard(told.nowMicros, replicaId, new Message.VoteMessage(vote));
+        fixture.checks.heard(fixture.nowMicros, replicaId, new Message.VoteMessage(vote));
     }
 }

@@ -10,7 +10,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.sim.internal.check.Promises.VoteCounts;
+import org.kingcobra.sim.internal.check.VoteSafetyCheck.VoteCounts;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 
 class VoteCountsTest {

@@ -17,10 +17,10 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.report.Mark;
@@ -78,7 +78,7 @@ class ConvictionScenariosTest {
     void theSecondStandbyTakesOverWhileTheFirstIsDown() {
         Set<Integer> voters = new TreeSet<>();
         List<Fault> faults = List.of(
-                new Fault.Crash(4, 1, Occasion.AT_ONCE), new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
+                new Fault.Crash(4, 1, CrashPoint.AT_ONCE), new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
         run(scenario(4, 2, 1, faults), new Observer() {
             @Override
             public void sent(long atMicros, int from, int to, SimMessage message) {
@@ -96,7 +96,7 @@ class ConvictionScenariosTest {
         List<Fault> faults =
                 new ArrayList<>(List.of(new Fault.Byzantine(0, new TimeSpan(0, 200_000), Behaviour.FORGER)));
         for (long at = 1_000_000; at < 9_000_000; at += 1_000_000) {
-            faults.add(new Fault.Crash(0, at, Occasion.AT_ONCE));
+            faults.add(new Fault.Crash(0, at, CrashPoint.AT_ONCE));
             faults.add(new Fault.Restart(0, at + 1_000, DiskOutcome.LOST_DIRECTORY));
         }
         TreeSet<Long> memberships = new TreeSet<>();

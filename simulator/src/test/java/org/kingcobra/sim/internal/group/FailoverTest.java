@@ -32,7 +32,7 @@ class FailoverTest {
 
     private static final class Run implements Observer {
         final SimGroup group;
-        final ShellHints hints;
+        final RuntimeSignals hints;
         final RunChecks checks;
         long answeredMicros;
         long pauseMicros;
@@ -47,7 +47,7 @@ class FailoverTest {
 
         Run(long seed, int replicas, OrderSettings settings, NumberedOperations load) {
             group = new SimGroup(seed, new SimGroup.Shape(replicas, load, ClientPace.of(0, settings), settings));
-            hints = new ShellHints(group);
+            hints = new RuntimeSignals(group);
             checks = new RunChecks(group);
             group.observe(checks);
             group.observe(this);

@@ -32,7 +32,7 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ForkAudit;
 import org.kingcobra.bft.verify.OfflineVerifier;
-import org.kingcobra.sim.internal.check.Facts;
+import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -118,14 +118,14 @@ class ForkAuditTest {
     /** Audits the run, and demands that no honest replica has signed evidence or is named, and that each proof convinces a stranger. */
     private ForkAudit audit(long seed, ForkSchedule run) throws IOException {
         assertEquals(List.of(), run.violations, () -> replay(seed, "faulty are " + run.faulty));
-        Parties parties = run.group.parties();
+        GroupIdentities identities = run.group.identities();
         Path all = Files.createDirectory(folder.resolve("seed-" + seed));
-        ForkAudit audit = ForkAudit.of(folders(all, run), parties.membership().chain(), parties.keys());
-        OfflineVerifier stranger = new OfflineVerifier(parties.genesis(), parties.keys());
+        ForkAudit audit = ForkAudit.of(folders(all, run), identities.membership().chain(), identities.keys());
+        OfflineVerifier stranger = new OfflineVerifier(identities.genesis(), identities.keys());
         for (ForkAudit.FaultyVoter named : audit.faulty()) {
             assertTrue(run.faulty.contains(named.fault().replica()), () -> replay(seed, audit));
             assertEquals(
-                    Optional.of(parties.replica(named.fault().replica()).id()),
+                    Optional.of(identities.replica(named.fault().replica()).id()),
                     stranger.convicted(named.fault().evidence()),
                     () -> replay(seed, audit));
         }
@@ -163,12 +163,12 @@ class ForkAuditTest {
 
     /** Decisions, locks and empty STOPDATAs in the names of all replicas. No signature is valid, so they convict nobody. */
     private static SimDisk forgeries(ForkSchedule run, int replicaId) {
-        Digest group = run.group.parties().groupId();
+        Digest group = run.group.identities().groupId();
         SimDisk disk = run.group.newDisk("forged disk " + replicaId);
         ReplicaLog log = ReplicaLog.open(
                         disk,
                         new ReplicaLog.LogSettings(
-                                new LogOwner(group, replicaId, group).encode(), 1, Facts.SEGMENT_BYTES))
+                                new LogOwner(group, replicaId, group).encode(), 1, RunContext.SEGMENT_BYTES))
                 .log();
         log.beginIncarnation(ByteString.EMPTY, Durability.DURABLE);
         ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), List.of()));
@@ -189,7 +189,7 @@ class ForkAuditTest {
     }
 
     private static List<Vote> forged(ForkSchedule run, int forger, SignedKind kind, Slot slot, Digest digest) {
-        ByteString signature = run.group.parties().replica(forger).sign(digest);
+        ByteString signature = run.group.identities().replica(forger).sign(digest);
         return IntStream.range(0, run.group.replicaCount())
                 .mapToObj(name -> new Vote(kind, slot, digest, name, signature))
                 .toList();

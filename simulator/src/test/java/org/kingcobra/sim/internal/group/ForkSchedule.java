@@ -252,11 +252,11 @@ final class ForkSchedule {
         long operation = group.replica(replicaId)
                 .host()
                 .map(host -> host.firstFreeOperation(
-                        group.parties().replica(replicaId).id()))
+                        group.identities().replica(replicaId).id()))
                 .orElse(1L);
         ByteString nonce = Digest.hasher().add(random.nextLong()).digest().bytes();
         ByteString envelope = new EnvelopeSigner(
-                        group.parties().groupId(), group.parties().replica(replicaId))
+                        group.identities().groupId(), group.identities().replica(replicaId))
                 .sign(
                         operation,
                         operation,

@@ -170,7 +170,7 @@ class LeaderTermsTest {
         Run run = new Run(1, SETTINGS);
         run.group.after(1, () -> {
             run.group.crash(1);
-            new ShellHints(run.group).closeLinksOf(1);
+            new RuntimeSignals(run.group).closeLinksOf(1);
         });
         run.forTerms(1.5);
         assertEquals(List.of(0, 2), run.leaders);

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.LinkPolicy;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
@@ -47,7 +47,7 @@ class RestartTest {
             return random.below((int) HEAL_MICROS);
         }
 
-        void restart(int replicaId, long atMicros, Occasion when) {
+        void restart(int replicaId, long atMicros, CrashPoint when) {
             faults.add(new Fault.Crash(replicaId, atMicros, when));
             long up = atMicros + 1 + random.exponential(random.pick(List.of(500L, 5_000L, 300_000L)));
             faults.add(new Fault.Restart(replicaId, up, random.pick(outcomes)));
@@ -57,7 +57,7 @@ class RestartTest {
         Trial restarts(int count) {
             for (int i = 0; i < count; i++) {
                 boolean isAtOnce = random.below(2) == 0;
-                restart(random.below(REPLICAS), moment(), isAtOnce ? Occasion.AT_ONCE : random.pick(Occasion.class));
+                restart(random.below(REPLICAS), moment(), isAtOnce ? CrashPoint.AT_ONCE : random.pick(CrashPoint.class));
             }
             return this;
         }
@@ -67,7 +67,7 @@ class RestartTest {
             for (int i = 0; i < count; i++) {
                 long at = moment();
                 for (int replicaId = 0; replicaId < REPLICAS; replicaId++) {
-                    restart(replicaId, at, Occasion.AT_ONCE);
+                    restart(replicaId, at, CrashPoint.AT_ONCE);
                 }
             }
             return this;
@@ -96,7 +96,7 @@ class RestartTest {
 
     /** A membership holds one incarnation of each seat, and an incarnation that it does not hold signs nothing: a seat's slot is an incarnation's. */
     private static void run(Scenario scenario, Set<Integer> byzantine) {
-        SaidVotes votes = new SaidVotes();
+        VoteRecorder votes = new VoteRecorder();
         SimReport report = Simulation.run(scenario, Workloads.named("counter"), votes);
         assertEquals(List.of(), votes.contradictions(replicaId -> !byzantine.contains(replicaId)), scenario::toString);
         assertEquals(List.of(), report.violations(), scenario::toString);

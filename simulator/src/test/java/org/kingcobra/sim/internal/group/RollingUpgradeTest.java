@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
@@ -33,7 +33,7 @@ class RollingUpgradeTest {
         List<Fault> faults = new ArrayList<>();
         for (int replicaId = 0; replicaId < 4; replicaId++) {
             long atMicros = 400_000L * (replicaId + 1);
-            faults.add(new Fault.Crash(replicaId, atMicros, Occasion.AT_ONCE));
+            faults.add(new Fault.Crash(replicaId, atMicros, CrashPoint.AT_ONCE));
             faults.add(new Fault.Restart(replicaId, atMicros + 100_000, DiskOutcome.SYNCED_PREFIX));
         }
 

@@ -123,8 +123,8 @@ class SimClientTest {
                 if (message instanceof SimMessage.Answer answer
                         && SignedReplies.verify(
                                         answer.reply(),
-                                        group.parties().genesis(),
-                                        group.parties().keys())
+                                        group.identities().genesis(),
+                                        group.identities().keys())
                                 .toOptional()
                                 .isEmpty()) {
                     recalled.add(answer.reply());

@@ -46,10 +46,10 @@ public final class TestCluster {
     private final RunChecks checks;
     private final int replicas;
     private final NumberedOperations requested;
-    private final SaidVotes said = new SaidVotes();
-    private final SaidStates states = new SaidStates();
-    private final SentByFaulty behaviours = new SentByFaulty();
-    private final Rogues rogues;
+    private final VoteRecorder said = new VoteRecorder();
+    private final StateRecorder states = new StateRecorder();
+    private final ByzantineRecorder behaviours = new ByzantineRecorder();
+    private final RogueClients rogues;
     private final TreeSet<Integer> guilty = new TreeSet<>();
     private final TreeSet<Integer> gone = new TreeSet<>();
     private boolean isFinished;
@@ -75,7 +75,7 @@ public final class TestCluster {
         group.observe(states);
         group.observe(behaviours);
         byzantine = new ByzantineReplicas(group);
-        rogues = new Rogues(group, requested);
+        rogues = new RogueClients(group, requested);
     }
 
     public static TestCluster of(long seed, int replicas) {
@@ -137,14 +137,14 @@ public final class TestCluster {
     }
 
     /** It crashes when it does something. */
-    public Ambush ambush(int replicaId, Ambush.Step step, int copies) {
-        Ambush ambush = new Ambush(group, replicaId, step, copies);
+    public CrashTrigger ambush(int replicaId, CrashTrigger.Step step, int copies) {
+        CrashTrigger ambush = new CrashTrigger(group, replicaId, step, copies);
         group.observe(ambush);
         return ambush;
     }
 
     /** The replica that crashed there is gone, or started again after a while. */
-    public TestCluster afterAmbush(Ambush ambush, Optional<DiskOutcome> found) {
+    public TestCluster afterAmbush(CrashTrigger ambush, Optional<DiskOutcome> found) {
         ambush.then(() -> {
             gone.add(ambush.replicaId());
             found.ifPresent(disk -> group.after(AWAY_MICROS, () -> restart(ambush.replicaId(), disk)));
@@ -179,7 +179,7 @@ public final class TestCluster {
 
     /** One replica, which is honest otherwise, does not tell one other this. */
     public TestCluster keepsBack(int from, int to, Predicate<Message> what) {
-        group.network().tap(from, new Reticence(group, from, to, what));
+        group.network().tap(from, new MessageFilter(group, from, to, what));
         return this;
     }
 
@@ -215,16 +215,16 @@ public final class TestCluster {
     }
 
     /** Clients that are none of the group's. */
-    public Rogues rogues() {
+    public RogueClients rogues() {
         return rogues;
     }
 
     public Vote signed(int replicaId, SignedKind kind, Slot slot, Digest digest) {
-        return membership().sign(replicaId, group.parties().replica(replicaId), kind, slot, digest);
+        return membership().sign(replicaId, group.identities().replica(replicaId), kind, slot, digest);
     }
 
     public Membership membership() {
-        return group.parties().membership();
+        return group.identities().membership();
     }
 
     public Slot slot(long regency, long sequence) {
@@ -256,7 +256,7 @@ public final class TestCluster {
     }
 
     /** What came of what faulty replicas said. */
-    public SentByFaulty behaviours() {
+    public ByzantineRecorder behaviours() {
         return behaviours;
     }
 
@@ -395,7 +395,7 @@ public final class TestCluster {
     }
 
     /** What replicas have come to at each checkpoint. */
-    public SaidStates states() {
+    public StateRecorder states() {
         return states;
     }
 

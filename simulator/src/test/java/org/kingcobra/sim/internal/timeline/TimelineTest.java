@@ -21,9 +21,9 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.timeline.Rows.TimelineRow;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
+import org.kingcobra.sim.internal.timeline.TimelineRows.TimelineRow;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Size;
@@ -46,7 +46,7 @@ class TimelineTest {
         Timeline timeline = new Timeline(4);
         SimReport report = run(LEADERLESS.withSeed(seed), Counting::new, timeline);
         assertTrue(report.isClean(), report.violations().toString());
-        List<TimelineRow> rows = Rows.of(report, timeline, List.of());
+        List<TimelineRow> rows = TimelineRows.of(report, timeline, List.of());
         for (TimelineRow row : rows) {
             assertEquals(
                     row.moments().size(),

@@ -1,7 +1,7 @@
 package org.kingcobra.sim.fault;
 
 /** What a replica is just doing when it crashes. */
-public enum Occasion {
+public enum CrashPoint {
     /** Whatever it does. */
     AT_ONCE,
     PROPOSES,

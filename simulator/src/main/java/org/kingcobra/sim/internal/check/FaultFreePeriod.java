@@ -11,8 +11,8 @@ import org.kingcobra.bft.internal.pool.EnvelopeWork;
  * @param linkMicros a delay that no message exceeds meanwhile, but for a negligible chance
  * @param stepNanos the price of one step of metered work
  */
-public record CalmPeriod(long untilMicros, long linkMicros, long stepNanos) {
-    public static final CalmPeriod NONE = new CalmPeriod(0, 0, 0);
+public record FaultFreePeriod(long untilMicros, long linkMicros, long stepNanos) {
+    public static final FaultFreePeriod NONE = new FaultFreePeriod(0, 0, 0);
 
     /** The protocol promises that a batch works no longer (docs/PROTOCOL.md, "Admission"). A longer one excuses nothing. */
     private static final long BATCH_WORK_MICROS_MAX = 48_000;

@@ -37,7 +37,7 @@ import org.kingcobra.sim.check.Violations;
  * <p>A closed link or a PING is a reason too. So are a term that has ended, and a regency that is carried into a new
  * membership. A STOP of its own accord needs the suspicions of a quorum.
  */
-final class Punctuality implements Check {
+final class LeaderTimeoutCheck implements Check {
     /** What one replica waits for, and since when by its own clock. */
     private static final class Waiting {
         private final Map<ByteString, Long> envelopes = new LinkedHashMap<>();
@@ -56,7 +56,7 @@ final class Punctuality implements Check {
         private long lateAt = Long.MIN_VALUE / 2;
     }
 
-    private final Facts facts;
+    private final RunContext facts;
     private final Violations findings;
     private final List<Waiting> seats;
 
@@ -74,7 +74,7 @@ final class Punctuality implements Check {
     /** Every replica's clock when an honest one first asked for a regency. The term cannot have begun earlier. */
     private final Map<Slot, long[]> firstAskedMicros = new HashMap<>(); // never iterated
 
-    Punctuality(Facts facts, Violations findings) {
+    LeaderTimeoutCheck(RunContext facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
         this.seats = Stream.generate(Waiting::new).limit(facts.replicas()).collect(Collectors.toList());
@@ -118,7 +118,7 @@ final class Punctuality implements Check {
             } else if (entry instanceof LogRecord.Accepted accepted) {
                 waiting.voted.put(accepted.accept().slot().sequence(), now);
             } else if (entry instanceof LogRecord.Stopped stopped) {
-                asked.merge(replicaId, stopped.stop().slot(), Punctuality::later); // which nobody may have heard yet
+                asked.merge(replicaId, stopped.stop().slot(), LeaderTimeoutCheck::later); // which nobody may have heard yet
             }
         }
         seats.set(replicaId, waiting);
@@ -205,7 +205,7 @@ final class Punctuality implements Check {
         Waiting waiting = seats.get(replicaId);
         boolean mayBeCarried = wanted.membership() > waiting.suspectedIn;
         waiting.suspectedIn = Math.max(waiting.suspectedIn, wanted.membership());
-        suspected.merge(replicaId, wanted, Punctuality::later);
+        suspected.merge(replicaId, wanted, LeaderTimeoutCheck::later);
         if (isRepeated || mayBeCarried || !facts.isCorrect(replicaId) || mayTermBeOver(replicaId, wanted)) {
             return;
         }
@@ -273,7 +273,7 @@ final class Punctuality implements Check {
                             .toArray());
         }
         Slot before = asked.get(replicaId);
-        asked.merge(replicaId, wanted, Punctuality::later);
+        asked.merge(replicaId, wanted, LeaderTimeoutCheck::later);
         if ((before != null && later(before, wanted).equals(before)) || !facts.isCorrect(replicaId)) {
             return; // said again
         }

@@ -9,7 +9,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
 /** Crashes a leader, or a replica that is about to lead, at one step of the protocol, when so many peers were told of it. */
-public final class Ambush implements Observer {
+public final class CrashTrigger implements Observer {
     /** What it does. */
     public enum Step {
         PROPOSE,
@@ -46,7 +46,7 @@ public final class Ambush implements Observer {
     private int seen;
     private boolean sprung;
 
-    Ambush(SimGroup group, int replicaId, Step step, int copies) {
+    CrashTrigger(SimGroup group, int replicaId, Step step, int copies) {
         this.group = group;
         this.replicaId = replicaId;
         this.step = step;

@@ -21,8 +21,8 @@ import org.kingcobra.sim.check.Violations;
  * I24: the replicated record convicts no honest replica (docs/PROTOCOL.md, rules 20 and 21). Only convicted voters are skipped
  * as leaders, and at most f. Standbys replace only convicted voters, and at most f.
  */
-final class Justice implements Check {
-    private final Facts facts;
+final class ConvictionCheck implements Check {
+    private final RunContext facts;
     private final Violations findings;
 
     /** The seats whose disk has deceived them at some time. The proof may be ordered after they have recovered. */
@@ -36,7 +36,7 @@ final class Justice implements Check {
 
     private long checked;
 
-    Justice(Facts facts, Violations findings) {
+    ConvictionCheck(RunContext facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }
@@ -99,7 +99,7 @@ final class Justice implements Check {
                 record.convictions().stream().map(Conviction::key).toList();
         Configuration newest = event.host().configurations().newest();
         List<Integer> skipped = event.host().newestMembership().skipped();
-        if (skipped.size() > Facts.faultyMax(newest.voters())) {
+        if (skipped.size() > RunContext.faultyMax(newest.voters())) {
             add(event, "more than f voters are skipped", skipped);
         } else if (!skipped.stream()
                 .allMatch(replicaId ->
@@ -119,7 +119,7 @@ final class Justice implements Check {
         List<Integer> gone = first.members().keySet().stream()
                 .filter(replicaId -> newest.holder(replicaId).isEmpty())
                 .toList();
-        if (gone.size() > Facts.faultyMax(first.voters())
+        if (gone.size() > RunContext.faultyMax(first.voters())
                 || newest.voters().size() != first.voters().size()) {
             add(event, "standbys have not replaced at most f voters, one each", newest);
         } else if (!gone.stream()

@@ -24,19 +24,19 @@ import org.kingcobra.sim.internal.byzantine.Votes;
  * verdict at a sequence, and a membership that was ordered at s decides from s+W on. A replica that errs here seldom does harm in the
  * same run, so the rule is checked and not the harm.
  */
-final class CommonRules implements Check {
+final class VoterConsistencyCheck implements Check {
     private static final Set<SignedKind> ABOUT_A_SEQUENCE =
             EnumSet.of(SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT);
 
     private record Question(long sequence, Digest batch) {}
 
-    private final Facts facts;
+    private final RunContext facts;
     private final Violations findings;
     private final Map<Question, Judged> verdicts = new HashMap<>(); // never iterated
     /** The first sequence of each membership. */
     private final TreeMap<Long, Long> begins = new TreeMap<>(Map.of(0L, 1L));
 
-    CommonRules(Facts facts, Violations findings) {
+    VoterConsistencyCheck(RunContext facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }

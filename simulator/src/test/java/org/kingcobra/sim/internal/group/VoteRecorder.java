@@ -15,7 +15,7 @@ import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** What replicas have ever said for a slot, over all crashes and incarnations, whoever has heard it. */
-final class SaidVotes implements Observer {
+final class VoteRecorder implements Observer {
     private record Said(int replicaId, String contradiction) {}
 
     private record Place(int replicaId, SignedKind kind, Slot slot) {}

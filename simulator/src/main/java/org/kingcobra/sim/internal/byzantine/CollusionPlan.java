@@ -18,7 +18,7 @@ import org.kingcobra.sim.internal.kernel.ReplicaSet;
 import org.kingcobra.sim.random.RandomStream;
 
 /** What the colluders of a run have agreed on: which of two batches each replica is told in a slot that one of them leads. */
-public final class Plot {
+public final class CollusionPlan {
     private static final int SLOTS_KEPT = 512;
     private static final long SOON_MICROS = 3_000;
 
@@ -55,7 +55,7 @@ public final class Plot {
     private final TreeMap<Integer, Collusion> colluders = new TreeMap<>();
     private final Map<Slot, Split> splits = new LinkedHashMap<>();
 
-    public Plot(RandomStream random) {
+    public CollusionPlan(RandomStream random) {
         this.random = random;
     }
 
@@ -77,7 +77,7 @@ public final class Plot {
 
     /** After about as long as a few messages take. */
     void soon(BehaviourContext colluder, Runnable action) {
-        colluder.place.after(random.exponential(SOON_MICROS), action);
+        colluder.environment.after(random.exponential(SOON_MICROS), action);
     }
 
     /** Divides the correct replicas over what the leader is about to propose, if there is anything to divide them over. */
@@ -87,7 +87,7 @@ public final class Plot {
         if (correct.size() < 2 || other.equals(honest.batch())) {
             return Optional.empty();
         }
-        int needed = leader.place.membership().size().quorum() - colluders.size();
+        int needed = leader.environment.membership().size().quorum() - colluders.size();
         int enough = Math.max(1, Math.min(needed, correct.size() - 1));
         int told = random.below(4) > 0 ? enough : 1 + random.below(correct.size() - 1);
         boolean isFirst = random.below(2) == 0;

@@ -40,14 +40,14 @@ import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Check.Standing;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.check.Facts.ReplicaView;
+import org.kingcobra.sim.internal.check.RunContext.ReplicaView;
 import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Four hosts of a counter, of which the last misbehaves, and two clients; histories are told to the checks by hand. */
-final class Told {
+final class CheckFixture {
     static final int FAULTY = 3;
     static final Slot SLOT = new Slot(0, FAULTY, 1);
     static final OrderSettings SETTINGS = OrderSettings.DEFAULT
@@ -69,7 +69,7 @@ final class Told {
     final Membership membership = new Membership(genesis.groupId(), 0, genesis.replicas(), keys);
     private final List<BatchExecutor> hosts = new ArrayList<>();
     final Checks checks = new Checks(
-            new Facts(
+            new RunContext(
                     genesis.replicas().size(),
                     SETTINGS,
                     new ExecutionLimits(1, 1, 8, 1 << 20),
@@ -99,7 +99,7 @@ final class Told {
     boolean spent;
     long nowMicros;
 
-    Told() {
+    CheckFixture() {
         EnvelopeCheck check = new EnvelopeCheck(genesis.groupId(), keys);
         replicas.forEach(replica -> hosts.add(new BatchExecutor(genesis, check, List.of(counter()))));
     }

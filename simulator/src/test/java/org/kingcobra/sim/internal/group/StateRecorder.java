@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Observer;
 
 /** Which states replicas were given and which they have come to at each checkpoint. */
-public final class SaidStates implements Observer {
+public final class StateRecorder implements Observer {
     private final TreeMap<Integer, Long> restores = new TreeMap<>();
     private final TreeMap<Integer, TreeMap<Long, Digest>> states = new TreeMap<>();
     private final TreeMap<Integer, Long> stable = new TreeMap<>();

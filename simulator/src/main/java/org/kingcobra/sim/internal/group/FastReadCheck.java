@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.GroupSize;
  * I7 for one fast read: the answers that its client has received prove the result fresh (docs/PROTOCOL.md, section 9). A client
  * that believes too early seldom gets a stale result, so the history alone would seldom show the fault.
  */
-final class ReadAnswers {
+final class FastReadCheck {
     private final TreeMap<Integer, ReadMark> first = new TreeMap<>();
     private final TreeMap<Integer, ReadMark> latest = new TreeMap<>();
     private long number;

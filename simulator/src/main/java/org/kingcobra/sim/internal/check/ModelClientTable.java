@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.ClientInstance;
  * The rules of operation numbers (docs/PROTOCOL.md, rule 16), written a second time and as plainly as they read: one
  * entry an operation, nothing ever forgotten. Who has a place is known, since that decides which numbers have expired.
  */
-final class Windows {
+final class ModelClientTable {
     /**
      * An operation that took its number, for ever.
      *
@@ -50,7 +50,7 @@ final class Windows {
     private long highestForgotten;
     private long takenCount;
 
-    Windows(ExecutionLimits rules, Predicate<ClientId> keepsPlace) {
+    ModelClientTable(ExecutionLimits rules, Predicate<ClientId> keepsPlace) {
         this.keepsPlace = keepsPlace;
         this.rules = rules;
     }

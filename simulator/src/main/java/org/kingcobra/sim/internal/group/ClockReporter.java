@@ -5,6 +5,7 @@ import java.util.List;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.kernel.SimClock;
@@ -14,7 +15,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
  * Lets a replica tell its clock to the group, as its own client: once a period while there is work, and every so many periods while
  * there is none. It waits for no answer: the next reading is as good as this one.
  */
-final class ClockTeller {
+final class ClockReporter {
     private static final int IDLE_PERIODS = 10;
 
     private final SimGroup group;
@@ -26,14 +27,14 @@ final class ClockTeller {
     private boolean hasWorked;
     private int idlePeriods;
 
-    ClockTeller(SimGroup group, int replicaId) {
+    ClockReporter(SimGroup group, int replicaId) {
         this.group = group;
         this.replicaId = replicaId;
         this.clock = group.clock(replicaId);
     }
 
     private Identity identity() {
-        return group.parties().replica(replicaId);
+        return group.identities().replica(replicaId);
     }
 
     boolean isOn() {
@@ -65,7 +66,7 @@ final class ClockTeller {
         lastOperation = Math.max(
                 lastOperation + 1, node.host().firstFreeOperation(identity().id()));
         ByteString command = CoreCommands.clockReading(reading);
-        ByteString envelope = new EnvelopeSigner(group.parties().groupId(), identity())
+        ByteString envelope = new EnvelopeSigner(group.identities().groupId(), identity())
                 .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
         group.tell(watcher -> watcher.toldClock(group.nowMicros(), replicaId, reading));
         group.broadcast(replicaId, new SimMessage.Request(envelope));

@@ -16,12 +16,12 @@ import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** A client that sends what no client of the group would, under keys of its own or under none. */
-public final class Rogues {
+public final class RogueClients {
     private final SimGroup group;
     private final NumberedOperations requested;
     private final TreeMap<Integer, Identity> identities = new TreeMap<>();
 
-    Rogues(SimGroup group, NumberedOperations requested) {
+    RogueClients(SimGroup group, NumberedOperations requested) {
         this.group = group;
         this.requested = requested;
     }
@@ -60,19 +60,19 @@ public final class Rogues {
     /** Any payload of such a client, for any service. */
     public ByteString ofClient(int rogue, long operation, int service, ByteString payload) {
         Identity signer = identities.computeIfAbsent(
-                rogue, number -> group.parties().keys().identity("rogue " + number));
+                rogue, number -> group.identities().keys().identity("rogue " + number));
         return signed(signer, operation, service, payload);
     }
 
     /** Something that a replica asks for as a client does. */
     public ByteString ofReplica(int replicaId, long operation, int service, ByteString payload) {
-        return signed(group.parties().replica(replicaId), operation, service, payload);
+        return signed(group.identities().replica(replicaId), operation, service, payload);
     }
 
     private ByteString signed(Identity signer, long operation, int service, ByteString payload) {
         List<RequestedOperation> operations = List.of(new RequestedOperation(service, payload));
         long floor = Math.max(1, operation);
-        ByteString bytes = new EnvelopeSigner(group.parties().groupId(), signer).sign(operation, floor, operations);
+        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), signer).sign(operation, floor, operations);
         Envelope envelope =
                 new Envelope(bytes, Digest.of(bytes), ClientInstance.sole(signer.id()), operation, floor, operations);
         group.tell(watcher -> watcher.asked(new Signed(group.nowMicros(), group.replicaCount(), envelope, false)));

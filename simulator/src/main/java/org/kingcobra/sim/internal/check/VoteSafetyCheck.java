@@ -28,7 +28,7 @@ import org.kingcobra.sim.internal.kernel.ReplicaSet;
  * I15: what an honest replica signs keeps what it has promised before, in whatever run of its incarnation; the argument for safety
  * (docs/PROTOCOL.md, 11) rests on nothing else. A breach is found when it happens, whether or not the run goes wrong over it.
  */
-final class Promises implements Check {
+final class VoteSafetyCheck implements Check {
     /** Said once of a slot; what a STOPDATA or a checkpoint says may change. */
     private static final Set<SignedKind> BINDING = Sets.immutableEnumSet(
             SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT, SignedKind.STOP, SignedKind.SYNC);
@@ -52,7 +52,7 @@ final class Promises implements Check {
         }
     }
 
-    private final Facts facts;
+    private final RunContext facts;
     private final Violations findings;
     private final Map<Ballot, Cast> ballots = new LinkedHashMap<>();
     /** Votes that a replica found on its disk, and may lose again: they are older than what it has said since. */
@@ -72,7 +72,7 @@ final class Promises implements Check {
     /** The highest regency that an earlier run has led. */
     private final Map<Term, Long> led = new HashMap<>();
 
-    Promises(Facts facts, Violations findings) {
+    VoteSafetyCheck(RunContext facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }

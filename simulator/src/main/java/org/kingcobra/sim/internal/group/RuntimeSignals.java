@@ -6,14 +6,14 @@ import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.sim.random.RandomStream;
 
 /** What a shell reports to its replica besides messages: closed links and planned stops. */
-final class ShellHints {
+final class RuntimeSignals {
     /** How often a stopping shell looks whether its replica has handed over, in a leader timeout. */
     private static final int LOOKS = 100;
 
     private final SimGroup group;
     private final RandomStream random;
 
-    ShellHints(SimGroup group) {
+    RuntimeSignals(SimGroup group) {
         this.group = group;
         this.random = group.random("shell hints");
     }

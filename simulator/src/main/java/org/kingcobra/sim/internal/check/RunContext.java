@@ -33,7 +33,7 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
  * @param proves whether evidence convinces who has the group's keys alone
  * @param first the first membership, with all configurations so far
  */
-public record Facts(
+public record RunContext(
         int replicas,
         OrderSettings settings,
         ExecutionLimits rules,

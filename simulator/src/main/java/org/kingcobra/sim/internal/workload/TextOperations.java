@@ -8,13 +8,13 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RequestedOperation;
 
 /** Operations as words, for people who read a failing run. */
-final class Text {
+final class TextOperations {
     /** Of a workload's only service. */
     static final int TAG = Mount.FIRST_TAG;
 
     private static final Splitter WORDS = Splitter.on(' ');
 
-    private Text() {}
+    private TextOperations() {}
 
     static RequestedOperation operation(String words) {
         return new RequestedOperation(TAG, ByteString.copyFromUtf8(words));

@@ -20,13 +20,13 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
 
 /** I15: four replicas say things by hand, the last of them a faulty replica. */
-class PromisesTest {
-    private final Told told = new Told();
+class VoteSafetyCheckTest {
+    private final CheckFixture fixture = new CheckFixture();
 
     private Vote vote(int replicaId, SignedKind kind, long regency, long sequence, String value) {
         Digest digest = Digest.of(ByteString.copyFromUtf8(value));
-        return told.membership.sign(
-                replicaId, told.replicas.get(replicaId), kind, new Slot(0, regency, sequence), digest);
+        return fixture.membership.sign(
+                replicaId, fixture.replicas.get(replicaId), kind, new Slot(0, regency, sequence), digest);
     }
 
     private Vote write(int replicaId, long regency, String value) {
@@ -39,42 +39,42 @@ class PromisesTest {
 
     private void say(Vote... votes) {
         for (Vote vote : votes) {
-            told.checks.said(told.nowMicros, vote.replica(), new Message.VoteMessage(vote));
+            fixture.checks.said(fixture.nowMicros, vote.replica(), new Message.VoteMessage(vote));
         }
     }
 
     /** After something has waited for long enough. */
     private void stop(int replicaId, long regency) {
-        told.checks.arrived(replicaId, told.secretly(told.alice, 1, 1));
-        told.nowMicros += Told.SETTINGS.leaderTimeoutMicros();
-        int peer = (replicaId + 2) % Told.FAULTY; // With the faulty replica, the suspicions make a quorum.
-        told.checks.said(told.nowMicros, peer, new Message.Ping(0));
-        told.checks.said(told.nowMicros, peer, new Message.Suspect(0, regency - 1));
+        fixture.checks.arrived(replicaId, fixture.secretly(fixture.alice, 1, 1));
+        fixture.nowMicros += CheckFixture.SETTINGS.leaderTimeoutMicros();
+        int peer = (replicaId + 2) % CheckFixture.FAULTY; // With the faulty replica, the suspicions make a quorum.
+        fixture.checks.said(fixture.nowMicros, peer, new Message.Ping(0));
+        fixture.checks.said(fixture.nowMicros, peer, new Message.Suspect(0, regency - 1));
         Vote vote = vote(replicaId, SignedKind.STOP, regency, 0, "");
-        told.checks.said(told.nowMicros, replicaId, new Message.Stop(vote));
+        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Stop(vote));
     }
 
     private void propose(int replicaId, long regency, long sequence) {
         Vote vote = vote(replicaId, SignedKind.PROPOSE, regency, sequence, "a");
-        told.checks.said(told.nowMicros, replicaId, new Message.Propose(vote, Batch.EMPTY));
+        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Propose(vote, Batch.EMPTY));
     }
 
     private void begin(int replicaId, LogRecord... records) {
         Incarnation incarnation =
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of(records));
-        told.checks.began(told.nowMicros, replicaId, incarnation);
+        fixture.checks.began(fixture.nowMicros, replicaId, incarnation);
     }
 
     /** Another incarnation, which knows that it has forgotten. */
     private void beginAnew(int replicaId) {
         Incarnation incarnation = new Incarnation(
                 Digest.of(ByteString.EMPTY), Roster.genesis(4), Optional.empty(), Optional.empty(), List.of());
-        told.checks.began(told.nowMicros, replicaId, incarnation);
+        fixture.checks.began(fixture.nowMicros, replicaId, incarnation);
     }
 
     private void checkpoint(int replicaId, long sequence) {
         Vote vote = vote(replicaId, SignedKind.CHECKPOINT, 0, sequence, "state");
-        told.checks.said(told.nowMicros, replicaId, new Message.Checkpoint(vote));
+        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Checkpoint(vote));
     }
 
     private LogRecord decided(long sequence) {
@@ -87,7 +87,7 @@ class PromisesTest {
 
     private void expectOnly(String what) {
         // Two votes for one slot are also evidence against an honest replica, which another check reports.
-        List<Violation> violations = told.checks.violations().stream()
+        List<Violation> violations = fixture.checks.violations().stream()
                 .filter(found -> !found.what().contains("has signed two different WRITEs"))
                 .toList();
         assertEquals(1, violations.size(), violations.toString());
@@ -96,7 +96,7 @@ class PromisesTest {
     }
 
     private void expectNothing() {
-        assertEquals(List.of(), told.checks.violations());
+        assertEquals(List.of(), fixture.checks.violations());
     }
 
     @Test
@@ -113,15 +113,15 @@ class PromisesTest {
 
     @Test
     void whatFaultyReplicasSignIsTheirBusiness() {
-        say(write(Told.FAULTY, 0, "a"), write(Told.FAULTY, 0, "b"));
-        stop(Told.FAULTY, 1);
-        say(accept(Told.FAULTY, 0, "c"));
+        say(write(CheckFixture.FAULTY, 0, "a"), write(CheckFixture.FAULTY, 0, "b"));
+        stop(CheckFixture.FAULTY, 1);
+        say(accept(CheckFixture.FAULTY, 0, "c"));
         expectNothing();
     }
 
     @Test
     void whoKnowsThatItHasForgottenKeepsThePromisesOfAllItsRuns() {
-        told.amnesiac.add(0);
+        fixture.amnesiac.add(0);
         say(write(0, 0, "a"));
         beginAnew(0);
         say(write(0, 0, "b"));
@@ -133,10 +133,10 @@ class PromisesTest {
         checkpoint(0, 2);
         begin(0, decided(1), decided(2));
         checkpoint(1, 2);
-        told.amnesiac.add(1);
+        fixture.amnesiac.add(1);
         beginAnew(1);
-        checkpoint(Told.FAULTY, 2);
-        begin(Told.FAULTY);
+        checkpoint(CheckFixture.FAULTY, 2);
+        begin(CheckFixture.FAULTY);
         expectNothing();
         checkpoint(0, 4);
         begin(0, decided(1), decided(2), decided(4));
@@ -145,8 +145,8 @@ class PromisesTest {
 
     @Test
     void whoseDiskHasForgottenAnEarlierRunKeepsThePromisesOfThisOne() {
-        told.amnesiac.add(0);
-        told.deceived.add(0);
+        fixture.amnesiac.add(0);
+        fixture.deceived.add(0);
         say(write(0, 0, "a"));
         begin(0);
         say(write(0, 0, "b"), vote(0, SignedKind.WRITE, 0, 2, "a"));
@@ -157,7 +157,7 @@ class PromisesTest {
 
     @Test
     void whoHasForgottenItsVotesStillNeedsAQuorumOfOthers() {
-        told.amnesiac.add(0);
+        fixture.amnesiac.add(0);
         say(write(0, 0, "a"), accept(0, 0, "a"));
         expectOnly("knows of fewer than a quorum who wrote that");
     }
@@ -223,15 +223,15 @@ class PromisesTest {
 
     @Test
     void whatAKilledReplicaFindsAndLosesAgainBindsItOnlyOnceItIsSaid() {
-        told.disks.get(0).append("log-1", ByteString.copyFromUtf8("not synced"));
-        told.disks.get(0).keepAll();
+        fixture.disks.get(0).append("log-1", ByteString.copyFromUtf8("not synced"));
+        fixture.disks.get(0).keepAll();
         begin(
                 0,
                 new LogRecord.Wrote(write(0, 0, "a"), Batch.EMPTY),
                 new LogRecord.Wrote(write(0, 1, "a"), Batch.EMPTY));
         stop(0, 2);
         say(write(0, 1, "a"));
-        told.disks.get(0).crash();
+        fixture.disks.get(0).crash();
         begin(0, new LogRecord.Wrote(write(0, 1, "a"), Batch.EMPTY), stopped(0, 2));
         expectNothing();
         say(write(0, 1, "b"));
@@ -244,7 +244,7 @@ class PromisesTest {
         Certificate checkpoint = Certificate.of(List.of(vote(1, SignedKind.CHECKPOINT, 0, 1, "state")));
         Incarnation incarnation =
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.of(checkpoint), List.of());
-        told.checks.began(told.nowMicros, 0, incarnation);
+        fixture.checks.began(fixture.nowMicros, 0, incarnation);
         expectNothing();
     }
 
@@ -252,12 +252,12 @@ class PromisesTest {
     void whatAnEarlierIncarnationSaidNeedsNoRecordOfTheNextOne() {
         say(write(0, 0, "a"));
         Incarnation next = Incarnation.amnesiac(4, Digest.hasher().add(1).digest());
-        told.amnesiac.add(0);
-        told.checks.began(told.nowMicros, 0, next);
-        told.checks.began(told.nowMicros, 0, next);
+        fixture.amnesiac.add(0);
+        fixture.checks.began(fixture.nowMicros, 0, next);
+        fixture.checks.began(fixture.nowMicros, 0, next);
         expectNothing();
         say(vote(0, SignedKind.WRITE, 0, 2, "in the next incarnation"));
-        told.checks.began(told.nowMicros, 0, next);
+        fixture.checks.began(fixture.nowMicros, 0, next);
         expectOnly("its WRITE in Slot[membership=0, regency=0, sequence=2] is not in its log");
     }
 

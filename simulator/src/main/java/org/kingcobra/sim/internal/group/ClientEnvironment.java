@@ -23,22 +23,22 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
 /** A group as its clients see it. */
-final class GroupWorld {
+final class ClientEnvironment {
     private final SimGroup group;
     private final RunLog log;
     private final Set<Integer> notDone;
     private ConfigurationChain chain;
 
     /** What is given is the group's own, and changes. */
-    GroupWorld(SimGroup group, RunLog log, Set<Integer> notDone) {
+    ClientEnvironment(SimGroup group, RunLog log, Set<Integer> notDone) {
         this.group = group;
         this.log = log;
-        this.chain = ConfigurationChain.of(group.parties().genesis());
+        this.chain = ConfigurationChain.of(group.identities().genesis());
         this.notDone = notDone;
     }
 
     Genesis genesis() {
-        return group.parties().genesis();
+        return group.identities().genesis();
     }
 
     /** The newest one that this client has verified. */
@@ -47,7 +47,7 @@ final class GroupWorld {
     }
 
     void learn(int node, ByteString links) {
-        chain = chain.extendedBy(links, group.parties().keys());
+        chain = chain.extendedBy(links, group.identities().keys());
         group.machines().verifyLearnt(node, chain);
     }
 
@@ -66,7 +66,7 @@ final class GroupWorld {
     /** A reply from a batch or from memory, checked against the group's keys. */
     Decoded<Verified> verify(SignedReply reply) {
         return SignedReplies.verifyAnswer(
-                reply, chain.groupId(), configuration(), group.parties().keys());
+                reply, chain.groupId(), configuration(), group.identities().keys());
     }
 
     void signed(Signed event) {
@@ -136,7 +136,7 @@ final class GroupWorld {
 
     /** Somebody with a new key, whom nobody waits for. */
     Identity stranger() {
-        return group.parties().keys().identity("stranger");
+        return group.identities().keys().identity("stranger");
     }
 
     /** Nothing of this client is to be waited for any more. */

@@ -6,7 +6,7 @@ import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.model.Digest;
 
 /** A replica's rules for batches, and somebody who is told of each verdict on a sequence. */
-record ToldVerdicts(Validation rules, Listener listener) implements Validation {
+record ObservedValidation(Validation rules, Listener listener) implements Validation {
     interface Listener {
         void judged(Batch batch, long sequence, Verdict verdict);
     }

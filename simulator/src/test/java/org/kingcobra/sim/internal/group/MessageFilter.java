@@ -6,7 +6,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
 /** A replica that is honest but for what it does not tell one other. */
-record Reticence(SimGroup group, int replicaId, int peer, Predicate<Message> what)
+record MessageFilter(SimGroup group, int replicaId, int peer, Predicate<Message> what)
         implements SimNetwork.Tap<SimMessage> {
     @Override
     public void receive(int from, SimMessage message) {

@@ -11,13 +11,13 @@ import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.report.SimReport;
 
 /** Which moments are shown: all that are rare, and of the ordinary ones those around the first violation, or the last ones. */
-final class Rows {
+final class TimelineRows {
     /** Ordinary moments on one page. */
     static final int ORDINARY_MAX = 1_500;
     /** Of them so many after the violation. */
     private static final int ORDINARY_BEHIND = 200;
 
-    private Rows() {}
+    private TimelineRows() {}
 
     static List<TimelineRow> of(SimReport report, Timeline timeline, List<Moment> faults) {
         List<Moment> rare = new ArrayList<>(faults);

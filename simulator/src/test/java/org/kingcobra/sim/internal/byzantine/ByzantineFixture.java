@@ -22,12 +22,12 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.fault.Behaviour;
-import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Place;
+import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The place of a faulty replica that is alone: a group with keys and nobody in it; what it sends of itself is written down. */
-final class Alone implements Place {
+final class ByzantineFixture implements Environment {
     static final int FAULTY = 0;
     static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(4, 8)
@@ -44,7 +44,7 @@ final class Alone implements Place {
     final Set<Behaviour> told = EnumSet.noneOf(Behaviour.class);
     Optional<StateImage> state = Optional.empty();
 
-    Alone(long seed, int replicas) {
+    ByzantineFixture(long seed, int replicas) {
         random = RandomStream.named(seed, "liar");
         SimKeys keys = new SimKeys(RandomStream.named(seed, "keys"));
         identities = IntStream.range(0, replicas)
@@ -102,8 +102,8 @@ final class Alone implements Place {
     }
 
     @Override
-    public Plot plot() {
-        return new Plot(random);
+    public CollusionPlan plan() {
+        return new CollusionPlan(random);
     }
 
     @Override

@@ -11,14 +11,14 @@ import org.kingcobra.sim.check.Violations;
  * I13: what others can make a correct replica keep stays within what the settings allow. Who starts again from the older of its two
  * snapshots has its votes after the newer one as well, until it has come to that again.
  */
-final class Bounds implements Check {
-    private final Facts facts;
+final class MemoryBounds implements Check {
+    private final RunContext facts;
     private final Violations findings;
     private final TreeMap<Integer, Long> stable = new TreeMap<>();
     /** What was stable before the last start, of those that have not come to it again. */
     private final TreeMap<Integer, Long> stableBefore = new TreeMap<>();
 
-    Bounds(Facts facts, Violations findings) {
+    MemoryBounds(RunContext facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }

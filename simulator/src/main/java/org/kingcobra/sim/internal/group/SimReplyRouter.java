@@ -17,23 +17,23 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** Signs what a simulated replica answers, and sends it to each client that has asked or hears the events of a topic. */
-final class ReplyRoute implements ReplyRouter.Out {
+final class SimReplyRouter implements ReplyRouter.Out {
     private final SimGroup group;
     private final int replicaId;
-    private final ClockTeller teller;
+    private final ClockReporter teller;
     private ReplyRouter router;
 
     /** @param teller hears of the work that there is */
-    ReplyRoute(SimGroup group, int replicaId, ClockTeller teller) {
+    SimReplyRouter(SimGroup group, int replicaId, ClockReporter teller) {
         this.group = group;
         this.replicaId = replicaId;
         this.teller = teller;
-        this.router = new ReplyRouter(replicaId, group.parties().replica(replicaId), this);
+        this.router = new ReplyRouter(replicaId, group.identities().replica(replicaId), this);
     }
 
     /** A new run of the replica remembers no request and no answer. */
     void restart() {
-        router = new ReplyRouter(replicaId, group.parties().replica(replicaId), this);
+        router = new ReplyRouter(replicaId, group.identities().replica(replicaId), this);
     }
 
     ReplyRouter router() {
@@ -45,7 +45,7 @@ final class ReplyRoute implements ReplyRouter.Out {
             teller.work();
         }
         router.onExecuted(
-                batch, execution, SignedReplies.attestation(group.parties().genesis(), replicaId, execution));
+                batch, execution, SignedReplies.attestation(group.identities().genesis(), replicaId, execution));
     }
 
     @Override
@@ -64,7 +64,7 @@ final class ReplyRoute implements ReplyRouter.Out {
                 replicaId,
                 client,
                 SignedReplies.recalled(
-                        group.parties().genesis(), replicaId, group.parties().replica(replicaId), leaf));
+                        group.identities().genesis(), replicaId, group.identities().replica(replicaId), leaf));
     }
 
     /** Answers BUSY to a client whose envelope has found no room, or has lost it. */

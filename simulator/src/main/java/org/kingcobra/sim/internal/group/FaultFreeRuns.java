@@ -7,14 +7,14 @@ import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
-import org.kingcobra.sim.internal.check.CalmPeriod;
+import org.kingcobra.sim.internal.check.FaultFreePeriod;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Workload;
 
 /** A run is calm while its links are timely and no replica is faulty. Clients may do anything meanwhile. */
-public final class Calm {
+public final class FaultFreeRuns {
     /** That of production. */
     private static final long LEADER_TIMEOUT_MICROS = 1_000_000;
 
@@ -23,25 +23,25 @@ public final class Calm {
     /** An exponential delay exceeds so many means once in 160,000 times. */
     private static final int MEANS = 12;
 
-   private Calm() {}
+   private FaultFreeRuns() {}
 
     /** The time until the first fault. An operator restarts replicas, and empty folders start at different times, so those runs have none. */
-    static CalmPeriod period(Scenario scenario, Workload workload) {
+    static FaultFreePeriod period(Scenario scenario, Workload workload) {
         if (scenario.deployment().reconfigures() || scenario.deployment().hasEmptyFolders() || workload.isUpgraded()) {
-            return CalmPeriod.NONE;
+            return FaultFreePeriod.NONE;
         }
         long untilMicros = Long.MAX_VALUE;
-        LinkPolicy worst = LinkPolicy.CALM;
+        LinkPolicy worst = LinkPolicy.RELIABLE;
         for (Fault fault : scenario.plan().faults()) {
             if (fault instanceof Fault.Byzantine || fault instanceof Fault.Twins) {
-                return CalmPeriod.NONE;
+                return FaultFreePeriod.NONE;
             } else if (fault instanceof Fault.Links links && isTimely(links)) {
                 worst = worst.and(links.policy());
             } else if (!(fault instanceof Fault.ClientFault)) {
                 untilMicros = Math.min(untilMicros, fault.during().fromMicros());
             }
         }
-        return new CalmPeriod(
+        return new FaultFreePeriod(
                 untilMicros, worst.delayLeastMicros() + MEANS * worst.delayMeanMicros(), CostModel.STEP_NANOS);
     }
 
@@ -56,7 +56,7 @@ public final class Calm {
     public static Scenario of(Scenario drawn) {
         List<Fault> faults = new ArrayList<>(drawn.plan().faults());
         faults.removeIf(fault -> !(fault instanceof Fault.ClientFault));
-        faults.add(0, new Fault.Links(TimeSpan.ever(), LinkPolicy.CALM));
+        faults.add(0, new Fault.Links(TimeSpan.ever(), LinkPolicy.RELIABLE));
         long timeout = LEADER_TIMEOUT_MICROS;
         OrderSettings settings = drawn.settings()
                 .withTimersMicros(timeout, timeout / 2, 5 * timeout)

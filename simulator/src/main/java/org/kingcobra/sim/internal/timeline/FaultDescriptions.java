@@ -11,10 +11,10 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 
 /** A fault as a sentence. */
-final class FaultWords implements Fault.Cases<String> {
+final class FaultDescriptions implements Fault.Cases<String> {
     private final int replicas;
 
-    private FaultWords(int replicas) {
+    private FaultDescriptions(int replicas) {
         this.replicas = replicas;
     }
 
@@ -24,7 +24,7 @@ final class FaultWords implements Fault.Cases<String> {
     }
 
     static String what(Fault fault, int replicas) {
-        return fault.match(new FaultWords(replicas));
+        return fault.match(new FaultDescriptions(replicas));
     }
 
     private static String when(TimeSpan window) {

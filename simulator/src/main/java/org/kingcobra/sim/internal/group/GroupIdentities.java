@@ -33,7 +33,7 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Workload;
 
 /** Who is who in a simulated group, and by which rules: keys, the genesis that they make, and what is signed under which. */
-final class Parties {
+final class GroupIdentities {
     /** Small, so that every state has several pages. */
     private static final int PAGE_BYTES = 1024;
 
@@ -55,7 +55,7 @@ final class Parties {
     private final Map<Long, List<Integer>> skipped = new TreeMap<>();
     private final Map<ByteString, Digest> digests = new HashMap<>(); // never iterated
 
-    Parties(long seed, SimGroup.Shape shape) {
+    GroupIdentities(long seed, SimGroup.Shape shape) {
         RandomStream random = RandomStream.named(seed, "keys");
         keys = shape.deployment().signsForReal() ? new RealKeys(random) : new SimKeys(random);
         for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {

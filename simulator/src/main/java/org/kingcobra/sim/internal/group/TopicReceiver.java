@@ -12,14 +12,14 @@ import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /** What a client hears of topics: an event as soon as f+1 replicas have signed it, unless a later one of the topic was there before. */
-final class SimEvents {
+final class TopicReceiver {
     private record Place(String topic, long number) {}
 
-    private final GroupWorld world;
+    private final ClientEnvironment world;
     private final Map<Place, ReplyCollector> told = new HashMap<>(); // never iterated
     private final Map<String, Long> latest = new HashMap<>(); // never iterated
 
-    SimEvents(GroupWorld world) {
+    TopicReceiver(ClientEnvironment world) {
         this.world = world;
     }
 
@@ -39,7 +39,7 @@ final class SimEvents {
         told.remove(place);
         latest.put(place.topic(), place.number());
         return copies.accepted()
-                .flatMap(SimEvents::parse)
+                .flatMap(TopicReceiver::parse)
                 .map(one -> new TopicEvent(place.topic(), place.number(), copies.acceptedSequence(), one.getPayload()));
     }
 

@@ -19,7 +19,7 @@ import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** What has arrived of what faulty replicas said to peers, and what came of it: whom others accuse, blame or suspect, and what was ordered. */
-public final class SentByFaulty implements Observer {
+public final class ByzantineRecorder implements Observer {
     private record Said(int from, SimMessage message) {}
 
     private record Suspicion(int replicaId, int suspect, String why) {}
