@@ -5,7 +5,6 @@ import java.util.List;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.kernel.SimClock;

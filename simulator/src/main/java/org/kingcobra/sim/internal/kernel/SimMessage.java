@@ -13,7 +13,6 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.sim.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
