@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         name = "bench",
         description =
                 "Measures rate, latency and the cost of a faulty leader, also beside Raft or for your own service.",
-        subcommands = {CostsCommand.class, FaultsCommand.class},
+        subcommands = FaultsCommand.class,
         mixinStandardHelpOptions = true,
         footer = {
             "",
@@ -44,6 +44,9 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class BenchCommand implements Callable<Integer> {
+private static final int COINS_MIN = 100_000;
+
+
     @Spec
     private CommandSpec spec;
 
@@ -62,7 +65,7 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "only these rows, or parts: summary, peers, sizes, embedded, slow-leader, terms, transfers, durable, batch1000, batch100, pipelined, "
-                            + "closed, idle, circulation, fuse, capacity, checkpoint, large-state, endless, tls, async, join, inventory, backup, strangers")
+                            + "closed, idle, circulation, fuse, large-state, tls, async, join, inventory, backup, strangers")
     private List<String> only = List.of();
 
     @Option(
@@ -91,8 +94,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--coins", paramLabel = "N", description = "in the large ledgers; default 10,000,000")
     private @Nullable Integer coins;
 
-    @Option(names = "--transfers", paramLabel = "N", description = "of capacity (70,000,000) and endless (300,000,000)")
-    private @Nullable Long transfers;
+    
 
     @Option(names = "--json", description = "one JSON object instead of the table")
     private boolean json;
@@ -147,7 +149,7 @@ public final class BenchCommand implements Callable<Integer> {
             parts = Stream.of(Section.SUMMARY, Section.EMBEDDED);
         } else {
             parts = Stream.of(Section.values())
-                    .filter(part -> part.compareTo(Section.CAPACITY) < 0)
+                    .filter(part -> part.compareTo(Section.PEERS) < 0)
                     .filter(part -> engine.equals("smart") || !part.isComparison());
         }
         return parts.map(Section::toString).toList();
@@ -165,9 +167,9 @@ public final class BenchCommand implements Callable<Integer> {
         expect(windowMillis == null || windowMillis >= 1, "--window-millis of at least 1, got " + windowMillis);
         expect(List.of("smart", "bftsmart").contains(engine), "--engine smart or bftsmart, got " + engine);
         expect(
-                coins == null || coins >= CapacitySection.COINS_MIN,
-                "--coins of at least " + CapacitySection.COINS_MIN + ", got " + coins);
-        expect(transfers == null || transfers >= 1, "--transfers of at least 1, got " + transfers);
+                coins == null || coins >= COINS_MIN,
+                "--coins of at least " + COINS_MIN + ", got " + coins);
+        
         checkCombination();
     }
 
@@ -195,7 +197,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private Report measure(Comparison.Settings settings) {
-        Scale usual = (quick ? Scale.QUICK : Scale.FULL).with(windowMillis, coins, transfers);
+        Scale usual = (quick ? Scale.QUICK : Scale.FULL).with(windowMillis, coins);
         Scale scale = windows == null ? usual : usual.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();

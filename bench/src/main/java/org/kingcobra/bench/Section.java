@@ -20,15 +20,15 @@ enum Section {
     CIRCULATION("ours-circulation-(columns|calls)"),
     FUSE("fuse-10{1,3}"),
     /** This part and the following run only when they are named. */
-    CAPACITY("ours-capacity"),
+    
     PEERS("(ratis|jraft|other|kingcobra)-(fsync|nosync)-(1|4|16|64)|bftsmart-nosync-(1|4|16|64)"),
     EMBEDDED("(other|kingcobra)-(single|transfers)"),
     SLOW_LEADER("(other|kingcobra)-(timely|slow)-(1|64)"),
     TERMS("kingcobra-(permanent|terms)"),
     SIZES("(other|kingcobra)-n(4|7|10|16)-(0|20)ms-(1|64)"),
-    CHECKPOINT("ours-checkpoint-(memory|durable)"),
+    
     LARGE_STATE("ours-large-(map|machine)"),
-    ENDLESS("ours-endless"),
+    
     TLS("(embedded|tls)-(1-0|closed-1-0|transfers-4000)"),
     ASYNC("(embedded|tls)-async-closed-1-0"),
     JOIN("ours-join"),
@@ -75,9 +75,9 @@ enum Section {
             case CLOSED -> new EchoSection(EchoLoad.CLOSED).run(stage);
             case IDLE -> EchoSection.idle(stage);
             case CIRCULATION -> new CirculationSection().run(stage);
-            case CHECKPOINT -> new CapacitySection(stage).checkpoints();
+            
             case LARGE_STATE -> new LargeStateSection(stage).run();
-            case ENDLESS -> new EndlessSection(stage).run();
+            
             case TLS -> ProcessSection.tls(stage, Durability.DURABLE);
             case ASYNC -> ProcessSection.tls(stage, Durability.ASYNC);
             case INVENTORY -> InventorySection.run(stage);
@@ -85,7 +85,7 @@ enum Section {
             case BACKUP -> BackupSection.run(stage);
             case STRANGERS -> StrangerSection.run(stage);
             case FUSE -> new FuseSection().run(stage);
-            case CAPACITY -> new CapacitySection(stage).run();
+            
         };
     }
 

@@ -83,7 +83,7 @@ class BenchCommandTest {
                 "--only peers --engine bftsmart",
                 "--only fuse --html .",
                 "--coins 5",
-                "--transfers 0",
+                
                 "--jmh --only fuse"
             })
     void wrongUsageIsExplainedAndPrintsNothingElse(String options) {

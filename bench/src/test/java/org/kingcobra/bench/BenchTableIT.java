@@ -31,9 +31,9 @@ class BenchTableIT {
             "ours-circulation-columns",
             "ours-circulation-calls",
             "ours-durable-4000",
-            "ours-capacity",
+            
             "ours-idle,",
-            "heap of a replica",
+            
             "floor");
 
     @Test
@@ -53,8 +53,8 @@ class BenchTableIT {
                     "--quick",
                     "--window-millis=20",
                     "--coins=1024000",
-                    "--transfers=5000",
-                    "--only=closed,pipelined,transfers,circulation,ours-durable-4000,idle,capacity");
+                    
+                    "--only=closed,pipelined,transfers,circulation,ours-durable-4000,idle");
             assertEquals(ExitCode.OK, status, err::toString);
         } finally {
             System.setOut(systemOut);

@@ -40,7 +40,7 @@ final class FusionLimits {
      */
     static final long CAPACITY_BYTES = 2L << 30;
 
-    // Steps of work beside the changes of state, as the benchmark `bench costs` measures them.
+    // Steps of work beside the changes of state, as CommandCostsIT measures them.
 
     /** To digest, index and copy the rules of a channel, beside its sensors. */
     static final int CHANNEL_STEPS = 3_000;

@@ -35,6 +35,10 @@ import org.kingcobra.mac.TrailProof;
 
 /** One shipped replica in a folder, over a long history: its heap, its archive, and a proof of the first hop after a restart. */
 final class EndlessSection {
+/** The length of a full run. */
+static final long TRANSFERS_TARGET = 300_000_000;
+
+
     private static final int SAMPLES = 6;
     private static final int COMMAND_TRANSFERS_MAX = 32_000;
 
@@ -53,9 +57,11 @@ final class EndlessSection {
     private final Stage stage;
     private final Scale scale;
     private final List<Window> windows = new ArrayList<>();
-    private long transfers;
+    private final long transfersWanted;
+private long transfers;
 
-    EndlessSection(Stage stage) {
+    EndlessSection(Stage stage, long transfersWanted) {
+this.transfersWanted = transfersWanted;
         this.stage = stage;
         this.scale = stage.scale();
     }
@@ -101,7 +107,7 @@ final class EndlessSection {
             long[] atRest = new long[SAMPLES];
             long firstTransfers = 0;
             for (int sample = 0; sample < SAMPLES; sample++) {
-                long count = scale.endlessTransfers() * (sample + 1) / SAMPLES;
+                long count = transfersWanted * (sample + 1) / SAMPLES;
                 Load stretch = unused -> transferUntil(load, count);
                 windows.add(stretch.measure(0));
                 firstTransfers = sample == 0 ? transfers : firstTransfers;
@@ -113,7 +119,7 @@ final class EndlessSection {
             }
             double most = (double) Longs.max(atRest);
             stage.note(Figure.of("transfers on one replica", (double) transfers, "")
-                    .atLeast((double) Scale.FULL.endlessTransfers()));
+                    .atLeast((double) TRANSFERS_TARGET));
             stage.note(Figure.of(
                             "heap growth at rest, for each later transfer",
                             (most - atRest[0]) / (transfers - firstTransfers),
@@ -130,7 +136,7 @@ final class EndlessSection {
         long before = transfers;
         long nanos = 0;
         do {
-            stage.report(transfers + " of " + scale.endlessTransfers() + " transfers");
+            stage.report(transfers + " of " + transfersWanted + " transfers");
             Window window = load.run(Math.min(scale.pace().windowNanos(), Pace.QUICK.windowNanos()));
             latency.add(window.latencyNanos());
             nanos += window.nanos();

@@ -52,7 +52,7 @@ public final class CostTable {
             long bytes,
             long done,
             int operations) {
-        public boolean isTooDear() {
+        public boolean isOverLimit() {
             return batchNanos > TimeUnit.MILLISECONDS.toNanos(BATCH_MILLIS_MAX);
         }
     }
@@ -64,13 +64,13 @@ public final class CostTable {
      *
      * @param only part of the names of services and commands that are wanted
      */
-    public static List<Cost> measure(List<ServiceCosts> services, String only, Consumer<String> progress) {
+    public static List<Cost> measure(List<ServiceCosts> services, String only) {
         List<Cost> costs = new ArrayList<>();
         for (ServiceCosts service : services) {
             for (ServiceCosts.Case command : service.cases()) {
                 String name = command.service() + " " + command.command();
                 if (name.contains(only)) {
-                    progress.accept("measuring " + name);
+                    
                     long[] batchNanos = new long[BATCHES_MAX];
                     Arrays.fill(batchNanos, Long.MAX_VALUE);
                     for (int i = 1; i < RUNS; i++) {
@@ -153,7 +153,7 @@ public final class CostTable {
                     cost.batches,
                     millis(cost.rootNanos),
                     String.format(Locale.ROOT, "%,d", cost.bytes),
-                    cost.done + "/" + cost.operations));
+                    cost.done + "/" + cost.operations + (cost.isOverLimit() ? " OVER THE LIMIT" : "")));
         }
         return text.toString();
     }

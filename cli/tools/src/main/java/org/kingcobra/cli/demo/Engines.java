@@ -1,8 +1,10 @@
-package org.kingcobra.cli;
+package org.kingcobra.cli.demo;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
 
 /** The ordering engines on the class path. */
 public final class Engines {

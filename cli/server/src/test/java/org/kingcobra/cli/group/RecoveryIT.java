@@ -31,11 +31,11 @@ import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.FreeHosts;
-import org.kingcobra.launcher.Launcher;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.TrailProof;
+import org.kingcobra.server.KingCobra;
 
 /** An operator's worst day, with the command line and a process for each replica. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -77,7 +77,7 @@ class RecoveryIT {
                             "-Djava.io.tmpdir=" + folder,
                             "-cp",
                             System.getProperty("java.class.path"),
-                            Launcher.class.getName(),
+                            KingCobra.class.getName(),
                             "replica",
                             "--config",
                             file(name + "/group.yaml"),

@@ -22,7 +22,11 @@ import org.kingcobra.bft.Replicas;
 
 /** One long run on a large ledger: what checkpoints add to an operation, how far the group gets, and its heap. */
 final class CapacitySection {
-    static final int COINS_MIN = 100_000;
+/** The length of a full run. */
+static final long TRANSFERS_TARGET = 70_000_000;
+
+
+    
 
     static final int COIN_BYTES_MAX = 24;
     private static final int HOP_BYTES_MAX = 32;
@@ -36,9 +40,11 @@ final class CapacitySection {
 
     private final Stage stage;
     private final Scale scale;
-    private long transfers;
+    private final long transfersWanted;
+private long transfers;
 
-    CapacitySection(Stage stage) {
+    CapacitySection(Stage stage, long transfersWanted) {
+this.transfersWanted = transfersWanted;
         this.stage = stage;
         this.scale = stage.scale();
     }
@@ -59,15 +65,11 @@ final class CapacitySection {
     /** Only the delay by checkpoints, in memory and in a folder. */
     List<BenchRow> checkpoints() {
         GroupOptions options = stage.options(EchoLoad.PIPELINED.clientOptions());
-        if (stage.wants("ours-checkpoint-memory")) {
-            checkpoints(options, "MEMORY: ");
-        }
-        if (stage.wants("ours-checkpoint-durable")) {
-            try (TemporaryFolder folder = TemporaryFolder.create()) {
-                checkpoints(options.withFolder(folder.path(), Durability.DURABLE), "DURABLE: ");
-            }
-        }
-        return List.of();
+        checkpoints(options, "MEMORY: ");
+try (TemporaryFolder folder = TemporaryFolder.create()) {
+checkpoints(options.withFolder(folder.path(), Durability.DURABLE), "DURABLE: ");
+}
+return List.of();
     }
 
     private void checkpoints(GroupOptions options, String mode) {
@@ -82,13 +84,13 @@ final class CapacitySection {
     private List<Window> transfer(Wallets purses) {
         Load load = new Pipeline(TransferSection.COALESCED, purses.moving(TransferSection.COALESCED.operations()));
         List<Window> windows = new ArrayList<>();
-        while (transfers < scale.transfers()) {
-            stage.report(transfers + " of " + scale.transfers() + " transfers");
+        while (transfers < transfersWanted) {
+            stage.report(transfers + " of " + transfersWanted + " transfers");
             Window window = load.measure(scale.pace().windowNanos());
             windows.add(window);
             transfers += window.operations();
         }
-        stage.note(Figure.of("transfers in one run", (double) transfers, "").atLeast((double) Scale.FULL.transfers()));
+        stage.note(Figure.of("transfers in one run", (double) transfers, "").atLeast((double) TRANSFERS_TARGET));
         return windows;
     }
 
@@ -103,7 +105,7 @@ final class CapacitySection {
     private void noteDelay(Wallets purses, String mode) {
         Load probe = probe(purses);
         Histogram nanos = new Histogram(Window.LATENCY_DIGITS);
-        long probes = Math.min(PROBES, 1 + scale.transfers() / PROBE_TRANSFERS);
+        long probes = Math.min(PROBES, 1 + transfersWanted / PROBE_TRANSFERS);
         long longestWithoutPause = 0;
         while (nanos.getTotalCount() < probes) {
             stage.report("measuring checkpoints");

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.client;
+
+import org.jspecify.annotations.NullMarked;
