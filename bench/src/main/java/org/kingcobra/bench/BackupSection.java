@@ -23,40 +23,40 @@ final class BackupSection {
 
     private BackupSection() {}
 
-    static List<BenchRow> run(Stage stage) {
+    static List<BenchRow> run(BenchRun benchRun) {
         try (ProcessGroup group = new ProcessGroup(ProcessSection.class, Durability.DURABLE)) {
-            stage.report("starting four processes, and minting");
+            benchRun.report("starting four processes, and minting");
             var unused = group.startAll();
             Pipeline.Shape shape = TransferSection.COALESCED;
             Pipeline.Target transfers = new Wallets(
                             identity -> group.client(identity, ProcessSection.UNDER_FAULTS),
-                            stage.scale().coins())
+                            benchRun.scale().coins())
                     .moving(shape.operations());
             Duration calm =
-                    Duration.ofMillis(stage.scale().pace().windowMillis()).multipliedBy(5);
+                    Duration.ofMillis(benchRun.scale().pace().windowMillis()).multipliedBy(5);
             try (PacedLoad load = PacedLoad.start(shape, transfers, Double.MAX_VALUE)) {
                 Uninterruptibles.sleepUninterruptibly(calm.multipliedBy(3));
                 double before = undisturbed(load, calm);
                 for (int round = 1; round <= ROUNDS; round++) {
-                    stage.report("backup " + round + " of " + ROUNDS);
+                    benchRun.report("backup " + round + " of " + ROUNDS);
                     long startNanos = System.nanoTime();
                     long bytes = group.backUp(BACKUP_HEAP_MEGABYTES);
                     double seconds = (System.nanoTime() - startNanos) / 1e9;
                     double during = load.lap().perSecond();
                     double after = undisturbed(load, calm);
-                    stage.note(Figure.of(
+                    benchRun.note(Figure.of(
                             String.format(
                                     Locale.ROOT,
                                     "backup %d: %,d coins, %,d MiB, in a heap of %d MiB",
                                     round,
-                                    stage.scale().coins(),
+                                    benchRun.scale().coins(),
                                     bytes >> 20,
                                     BACKUP_HEAP_MEGABYTES),
                             seconds,
                             "s"));
-                    stage.note(
+                    benchRun.note(
                             Figure.of("transfers before and after backup " + round, (before + after) / 2, "a second"));
-                    stage.note(Figure.of("transfers during backup " + round, 200 * during / (before + after), "%")
+                    benchRun.note(Figure.of("transfers during backup " + round, 200 * during / (before + after), "%")
                             .atLeast(KEPT_PERCENT_MIN));
                     before = after;
                 }

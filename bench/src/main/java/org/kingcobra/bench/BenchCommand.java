@@ -13,7 +13,7 @@ import org.kingcobra.bench.compare.MeasuredService;
 import org.kingcobra.bench.jmh.Microbenchmarks;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bench.peer.Quietly;
+import org.kingcobra.bench.peer.SilentRunner;
 import org.kingcobra.bench.report.BenchPage;
 import org.kingcobra.bench.report.JsonReport;
 import org.kingcobra.bench.report.Machine;
@@ -44,8 +44,7 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class BenchCommand implements Callable<Integer> {
-private static final int COINS_MIN = 100_000;
-
+    private static final int COINS_MIN = 100_000;
 
     @Spec
     private CommandSpec spec;
@@ -94,8 +93,6 @@ private static final int COINS_MIN = 100_000;
     @Option(names = "--coins", paramLabel = "N", description = "in the large ledgers; default 10,000,000")
     private @Nullable Integer coins;
 
-    
-
     @Option(names = "--json", description = "one JSON object instead of the table")
     private boolean json;
 
@@ -115,7 +112,7 @@ private static final int COINS_MIN = 100_000;
                 html != null,
                 notice -> spec.commandLine().getErr().println("kingcobra: " + notice));
         try {
-            Report report = Quietly.call(() -> measure(settings));
+            Report report = SilentRunner.call(() -> measure(settings));
             print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
             if (html != null) {
                 OutputFile.write(html, BenchPage.of(report));
@@ -166,10 +163,8 @@ private static final int COINS_MIN = 100_000;
         expect(windows == null || windows >= 1, "--windows of at least 1, got " + windows);
         expect(windowMillis == null || windowMillis >= 1, "--window-millis of at least 1, got " + windowMillis);
         expect(List.of("smart", "bftsmart").contains(engine), "--engine smart or bftsmart, got " + engine);
-        expect(
-                coins == null || coins >= COINS_MIN,
-                "--coins of at least " + COINS_MIN + ", got " + coins);
-        
+        expect(coins == null || coins >= COINS_MIN, "--coins of at least " + COINS_MIN + ", got " + coins);
+
         checkCombination();
     }
 
@@ -211,20 +206,20 @@ private static final int COINS_MIN = 100_000;
                     summary);
         }
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
-        try (Stage stage = new Stage(scale, engine, selection(), progress::at, sentences -> {
+        try (BenchRun benchRun = new BenchRun(scale, engine, selection(), progress::at, sentences -> {
             summary.addAll(sentences);
             if (!json && !sentences.isEmpty()) {
                 print(String.join("\n", sentences) + "\n\n");
             }
         })) {
-            List<BenchRow> rows = stage.run(settings);
+            List<BenchRow> rows = benchRun.run(settings);
             if (selection().stream()
                     .flatMap(name -> Section.of(name).stream())
                     .anyMatch(part -> !part.isComparison())) {
-                rows.replaceAll(Floor::compared);
-                rows.add(Floor.row());
+                rows.replaceAll(BrokerBaseline::compared);
+                rows.add(BrokerBaseline.row());
             }
-            return new Report(machine, engine, scale.pace(), rows, stage.figures(), summary);
+            return new Report(machine, engine, scale.pace(), rows, benchRun.figures(), summary);
         }
     }
 

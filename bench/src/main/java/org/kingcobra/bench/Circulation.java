@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
-import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.RandomTransfers;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.ReplicaGroup;
@@ -19,7 +19,7 @@ final class Circulation implements Pipeline.Target {
     private static final long IN_FLIGHT = -1;
 
     private final SplittableRandom random = new SplittableRandom(SEED);
-    private final Holders holders;
+    private final CoinHolders holders;
     private final long[][] unsent;
     private final int[] unsentCounts;
     /** By serial number minus 1: the coin's next transfer, with its holder in the receiver's place. */
@@ -32,7 +32,7 @@ final class Circulation implements Pipeline.Target {
                 "expected at least %s coins, got %s",
                 coinsMin(people, transfersPerCommand),
                 coinCount);
-        holders = new Holders(group::client, people, coinCount);
+        holders = new CoinHolders(group::client, people, coinCount);
         unsent = new long[people][transfersPerCommand];
         unsentCounts = new int[people];
         coins = new AtomicLongArray(coinCount);

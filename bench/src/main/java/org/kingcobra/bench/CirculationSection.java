@@ -4,12 +4,12 @@ import com.google.common.collect.ImmutableMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaGroup;
 
@@ -54,37 +54,37 @@ final class CirculationSection {
         }
     }
 
-    List<BenchRow> run(Stage stage) {
-        return Stream.of(Way.values()).flatMap(way -> measure(way, stage)).toList();
+    List<BenchRow> run(BenchRun benchRun) {
+        return Stream.of(Way.values()).flatMap(way -> measure(way, benchRun)).toList();
     }
 
-    private static Stream<BenchRow> measure(Way way, Stage stage) {
+    private static Stream<BenchRow> measure(Way way, BenchRun benchRun) {
         String name = "ours-circulation-" + way.name().toLowerCase(Locale.ROOT);
-        if (!stage.wants(name)) {
+        if (!benchRun.wants(name)) {
             return Stream.empty();
         }
-        HeapRoom room = HeapRoom.here(Stage.REPLICAS);
-        int coins = room.coins(stage.scale().coins());
-        Pace wanted = stage.scale().circulationPace();
+        HeapBudget room = HeapBudget.here(BenchRun.REPLICAS);
+        int coins = room.coins(benchRun.scale().coins());
+        WindowPlan wanted = benchRun.scale().circulationPace();
         if (coins < Circulation.coinsMin(PEOPLE, way.transfersPerCommand)) {
             throw new LoadFailedException("expected at least " + Circulation.coinsMin(PEOPLE, way.transfersPerCommand)
                     + " coins, got " + coins + ": raise --coins or the heap");
         }
-        try (ReplicaGroup group = stage.group(way.clientOptions(), Holders.ledger())) {
+        try (ReplicaGroup group = benchRun.group(way.clientOptions(), CoinHolders.ledger())) {
             Pipeline load = way.load(group, coins);
 
-            stage.report("warming up " + name);
+            benchRun.report("warming up " + name);
             double rate = load.run(wanted.warmupNanos()).perSecond();
             int windows = room.windows(coins, rate, wanted);
-            Pace pace = new Pace(windows, wanted.windowMillis(), 0);
-            return stage
+            WindowPlan pace = new WindowPlan(windows, wanted.windowMillis(), 0);
+            return benchRun
                     .contest(pace, new Entrant(name, title(way, coins, windows, wanted), "transfers", load))
                     .stream()
                     .map(row -> row.with(parameters(way, coins, windows, wanted)));
         }
     }
 
-    private static String title(Way way, int coins, int windows, Pace pace) {
+    private static String title(Way way, int coins, int windows, WindowPlan pace) {
         return String.format(
                 Locale.ROOT,
                 "circulation: %d people, %,d coins, %s, at most %,d transfers unanswered; %d windows of %,d ms after %,d ms",
@@ -97,7 +97,7 @@ final class CirculationSection {
                 pace.warmupMillis());
     }
 
-    private static ImmutableMap<String, Integer> parameters(Way way, int coins, int windows, Pace pace) {
+    private static ImmutableMap<String, Integer> parameters(Way way, int coins, int windows, WindowPlan pace) {
         return ImmutableMap.<String, Integer>builder()
                 .put("people", PEOPLE)
                 .put("coins", coins)

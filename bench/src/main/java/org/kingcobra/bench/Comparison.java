@@ -16,12 +16,12 @@ import org.kingcobra.bench.compare.GroupSpec;
 import org.kingcobra.bench.compare.GroupSpec.Kind;
 import org.kingcobra.bench.compare.Traffic;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.Contest;
-import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.WarmUp;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bench.report.Summary;
 
@@ -64,12 +64,12 @@ final class Comparison implements AutoCloseable {
         }
     }
 
-    private final Stage stage;
+    private final BenchRun benchRun;
     private final Settings settings;
     private final Map<Rival, BenchJvm> jvms = new EnumMap<>(Rival.class);
 
-    Comparison(Stage stage, Settings settings) {
-        this.stage = stage;
+    Comparison(BenchRun benchRun, Settings settings) {
+        this.benchRun = benchRun;
         this.settings = settings;
     }
 
@@ -83,12 +83,13 @@ final class Comparison implements AutoCloseable {
                     clients,
                     builds(build -> new Candidate(build, "tls-" + clients, group, Traffic.CLOSED))));
         }
-        Optional<Spread> pause = stage.wants("kingcobra-crash") ? Optional.of(crashLeaders(group)) : Optional.empty();
+        Optional<Spread> pause =
+                benchRun.wants("kingcobra-crash") ? Optional.of(crashLeaders(group)) : Optional.empty();
         stopGroups();
         List<BenchRow> slow = slowLeader(Rival.KINGCOBRA, "rotation", CLIENTS_MAX, 1);
         rows.addAll(slow);
         stopGroups();
-        stage.conclude(new Summary(
+        benchRun.conclude(new Summary(
                         find(rows, "kingcobra-tls-" + CLIENTS_MAX),
                         find(rows, "kingcobra-tls-1"),
                         pause,
@@ -106,14 +107,14 @@ final class Comparison implements AutoCloseable {
 
     /** The longest wait of one client across each crash, in milliseconds. */
     private Spread crashLeaders(GroupSpec group) {
-        stage.report("crashing leaders");
+        benchRun.report("crashing leaders");
         Load crash = jvm(Rival.KINGCOBRA).load(group, Traffic.LEADER_CRASH, 1);
         Spread pause = Spread.of(Stream.generate(() -> crash.run(1))
                 .limit(longWindows())
                 .mapToDouble(window -> window.latencyNanos().getMaxValue() / 1e6)
                 .toArray());
-        stage.note(Figure.of("pause when the leader crashes, median", pause.median(), "ms"));
-        stage.note(Figure.of("pause when the leader crashes, longest", pause.max(), "ms"));
+        benchRun.note(Figure.of("pause when the leader crashes, median", pause.median(), "ms"));
+        benchRun.note(Figure.of("pause when the leader crashes, longest", pause.max(), "ms"));
         return pause;
     }
 
@@ -229,7 +230,7 @@ final class Comparison implements AutoCloseable {
     }
 
     private int longWindows() {
-        return Math.min(LONG_WINDOWS_MAX, stage.scale().pace().windows());
+        return Math.min(LONG_WINDOWS_MAX, benchRun.scale().pace().windows());
     }
 
     private <T> List<T> builds(Function<Rival, T> each) {
@@ -239,19 +240,19 @@ final class Comparison implements AutoCloseable {
     }
 
     private List<BenchRow> contest(String title, int clients, List<Candidate> candidates) {
-        return contest(title, clients, stage.scale().pace().windows(), candidates);
+        return contest(title, clients, benchRun.scale().pace().windows(), candidates);
     }
 
     private List<BenchRow> contest(String title, int clients, int windows, List<Candidate> candidates) {
         List<Candidate> chosen =
-                candidates.stream().filter(each -> stage.wants(each.name())).toList();
-        Pace pace = new Pace(windows, stage.scale().pace().windowMillis(), 0);
+                candidates.stream().filter(each -> benchRun.wants(each.name())).toList();
+        WindowPlan pace = new WindowPlan(windows, benchRun.scale().pace().windowMillis(), 0);
         List<Entrant> entrants = new ArrayList<>();
         for (Candidate each : chosen) {
             BenchJvm jvm = jvm(each.rival());
             boolean spansTerms = each.traffic() == Traffic.TERM || each.traffic() == Traffic.ROTATION;
             String unit = each.traffic() == Traffic.TRANSFERS ? TransferSection.UNIT : "operations";
-            stage.report("warming up " + each.name());
+            benchRun.report("warming up " + each.name());
             WarmUp.run(
                     new Entrant(
                             each.name(),
@@ -262,7 +263,7 @@ final class Comparison implements AutoCloseable {
             entrants.add(new Entrant(each.name(), title, unit, jvm.load(each.group(), each.traffic(), clients)));
         }
         List<BenchRow> rows = new ArrayList<>();
-        for (BenchRow row : new Contest(entrants).run(pace, stage::report)) {
+        for (BenchRow row : new InterleavedRuns(entrants).run(pace, benchRun::report)) {
             GroupSpec group = chosen.get(rows.size()).group();
             rows.add(row.with(ImmutableMap.of(
                     "clients", clients, "replicas", group.replicas(), "linkMillis", group.linkMillis())));

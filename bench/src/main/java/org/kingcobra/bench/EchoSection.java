@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
-import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -41,35 +41,35 @@ final class EchoSection {
         this.load = load;
     }
 
-    List<BenchRow> run(Stage stage) {
+    List<BenchRow> run(BenchRun benchRun) {
         List<BenchRow> rows = new ArrayList<>();
-        int clients = load == EchoLoad.CLOSED ? Stage.BUNDLED_CLIENTS : EchoLoad.CLIENTS;
-        try (ReplicaGroup group = stage.group(load.clientOptions(), EchoService.mount())) {
+        int clients = load == EchoLoad.CLOSED ? BenchRun.BUNDLED_CLIENTS : EchoLoad.CLIENTS;
+        try (ReplicaGroup group = benchRun.group(load.clientOptions(), EchoService.mount())) {
             List<Client> ours = Stream.generate(() -> group.client(Identities.generate()))
                     .limit(clients)
                     .toList();
             for (int bytes : PAYLOAD_BYTES) {
-                rows.addAll(load == EchoLoad.CLOSED ? closed(stage, ours, bytes) : pipelined(stage, ours, bytes));
+                rows.addAll(load == EchoLoad.CLOSED ? closed(benchRun, ours, bytes) : pipelined(benchRun, ours, bytes));
             }
         }
         return rows;
     }
 
     /** Notes the CPU time of a process whose group has the default options, one client and nothing to do. */
-    static List<BenchRow> idle(Stage stage) {
-        GroupOptions options = stage.options(ClientOptions.DEFAULT).withSettings(EngineSettings.DEFAULT);
-        try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, EchoService.mount())) {
+    static List<BenchRow> idle(BenchRun benchRun) {
+        GroupOptions options = benchRun.options(ClientOptions.DEFAULT).withSettings(EngineSettings.DEFAULT);
+        try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, options, EchoService.mount())) {
             expectEcho(
                     group.client(Identities.generate()).execute(EchoService.TAG, ByteString.EMPTY), ByteString.EMPTY);
-            Pace pace = stage.scale().pace();
-            for (BenchRow row : stage.contest(
-                    new Pace(3, pace.windowMillis(), pace.warmupMillis() / 2),
+            WindowPlan pace = benchRun.scale().pace();
+            for (BenchRow row : benchRun.contest(
+                    new WindowPlan(3, pace.windowMillis(), pace.warmupMillis() / 2),
                     new Entrant("ours-idle", "idle", "windows", EchoSection::sleep))) {
                 Figure used = Figure.of(
                         row.name() + ", CPU time",
                         100 * row.cpuMicros().orElseThrow() / (1e3 * pace.windowMillis()),
                         "% of a core");
-                stage.note(row.name().equals("ours-idle") ? used.atMost(1) : used);
+                benchRun.note(row.name().equals("ours-idle") ? used.atMost(1) : used);
             }
         }
         return List.of();
@@ -80,31 +80,31 @@ final class EchoSection {
         return new Window(1, nanos, new Histogram(Window.LATENCY_DIGITS), Window.NOT_MEASURED);
     }
 
-    private static List<BenchRow> closed(Stage stage, List<Client> ours, int bytes) {
+    private static List<BenchRow> closed(BenchRun benchRun, List<Client> ours, int bytes) {
         ByteString payload = ByteString.copyFrom(new byte[bytes]);
         ClosedLoop.Call ask = client -> expectEcho(ours.get(client).execute(EchoService.TAG, payload), payload);
 
-        return IntStream.of(1, Stage.BUNDLED_CLIENTS)
+        return IntStream.of(1, BenchRun.BUNDLED_CLIENTS)
                 .boxed()
                 .flatMap(clients -> {
                     String name = "closed-" + clients + "-" + bytes;
                     String title =
                             "closed loop, " + clients + (clients == 1 ? " client, " : " clients, ") + size(bytes);
-                    return stage
+                    return benchRun
                             .contest(
                                     new Entrant(
                                             "bundled-" + name,
                                             title,
                                             UNIT,
                                             Load.lazy(() -> new ClosedLoop(
-                                                    clients, stage.bundled().asking(payload.toByteArray())))),
+                                                    clients, benchRun.bundled().asking(payload.toByteArray())))),
                                     new Entrant("ours-" + name, title, UNIT, new ClosedLoop(clients, ask)))
                             .stream();
                 })
                 .toList();
     }
 
-    private List<BenchRow> pipelined(Stage stage, List<Client> ours, int bytes) {
+    private List<BenchRow> pipelined(BenchRun benchRun, List<Client> ours, int bytes) {
         String name = load.operations + "-" + bytes;
         String title = "pipelined, " + load.operations
                 + (load.operations == 1 ? " operation a request, " : " operations a request, ") + size(bytes);
@@ -113,17 +113,17 @@ final class EchoSection {
                 "injected-" + name,
                 title,
                 UNIT,
-                Load.lazy(() -> new Pipeline(load.peers(), stage.injector().sending(body, EchoLoad.CLIENTS))));
+                Load.lazy(() -> new Pipeline(load.peers(), benchRun.injector().sending(body, EchoLoad.CLIENTS))));
         Entrant own = new Entrant("ours-" + name, title, UNIT, new Pipeline(load.ours(), sending(ours, bytes)));
         if (load.operations > 1) {
-            return stage.contest(injected, own);
+            return benchRun.contest(injected, own);
         }
         Entrant bundled = new Entrant(
                 "bundled-" + name,
                 title,
                 UNIT,
-                Load.lazy(() -> new Pipeline(load.peers(), stage.bundled().sending(body))));
-        return stage.contest(injected, bundled, own);
+                Load.lazy(() -> new Pipeline(load.peers(), benchRun.bundled().sending(body))));
+        return benchRun.contest(injected, bundled, own);
     }
 
     static Pipeline.Target sending(List<Client> ours, int bytes) {

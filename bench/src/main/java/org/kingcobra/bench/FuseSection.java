@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.jmh.FusionRounds;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.Contest;
+import org.kingcobra.bench.measure.InterleavedRuns;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Window;
 
@@ -20,17 +20,17 @@ final class FuseSection {
     private static final List<Gate> GATES =
             List.of(new Gate(10, 2, 10_000_000), new Gate(100, 24, 300_000), new Gate(1_000, 249, 25_000));
 
-    List<BenchRow> run(Stage stage) {
-        return GATES.stream().flatMap(gate -> measure(gate, stage)).toList();
+    List<BenchRow> run(BenchRun benchRun) {
+        return GATES.stream().flatMap(gate -> measure(gate, benchRun)).toList();
     }
 
-    private static Stream<BenchRow> measure(Gate gate, Stage stage) {
-        Contest.Entrant entrant = new Contest.Entrant(
+    private static Stream<BenchRow> measure(Gate gate, BenchRun benchRun) {
+        InterleavedRuns.Entrant entrant = new InterleavedRuns.Entrant(
                 "fuse-" + gate.sensors(),
                 "fusions, N " + gate.sensors() + " tau " + gate.tau(),
                 "fusions",
                 new Fusing(new FusionRounds(gate.sensors(), gate.tau())));
-        return stage.contest(entrant).stream().map(row -> row.against("gate", gate.perSecond()));
+        return benchRun.contest(entrant).stream().map(row -> row.against("gate", gate.perSecond()));
     }
 
     /** Fuses one round after the other. */

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.Client;
@@ -76,13 +76,13 @@ final class InventorySection {
 
     private InventorySection() {}
 
-    static List<BenchRow> run(Stage stage) {
+    static List<BenchRow> run(BenchRun benchRun) {
         List<BenchRow> rows = new ArrayList<>();
         for (EchoLoad load : List.of(EchoLoad.PIPELINED, EchoLoad.BATCH_100)) {
             String title = "inventory, envelopes of at most " + load.operations + ": ";
-            try (ReplicaGroup byHand = stage.group(load.clientOptions(), HandWrittenInventory.MOUNT);
-                    ReplicaGroup typed = stage.group(load.clientOptions(), Services.mount(Inventory::new))) {
-                rows.addAll(stage.contest(
+            try (ReplicaGroup byHand = benchRun.group(load.clientOptions(), HandWrittenInventory.MOUNT);
+                    ReplicaGroup typed = benchRun.group(load.clientOptions(), Services.mount(Inventory::new))) {
+                rows.addAll(benchRun.contest(
                         new Entrant(
                                 "inventory-bytes-" + load.operations,
                                 title + "hand-written",
@@ -96,7 +96,7 @@ final class InventorySection {
             }
         }
         rows.forEach(row -> row.ratios()
-                .forEach(ratio -> stage.note(Figure.of(
+                .forEach(ratio -> benchRun.note(Figure.of(
                                 row.name() + " against hand-written",
                                 100 * ratio.times().median(),
                                 "%")

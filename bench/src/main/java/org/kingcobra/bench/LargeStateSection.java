@@ -47,21 +47,21 @@ final class LargeStateSection {
 
     private static final Path PROCESS_IO = Path.of("/proc/self/io");
 
-    private final Stage stage;
+    private final BenchRun benchRun;
     private final int keys;
     private final AtomicLong snapshots = new AtomicLong();
 
-    LargeStateSection(Stage stage) {
-        this.stage = stage;
-        this.keys = Math.min(KEYS_MAX, stage.scale().coins());
+    LargeStateSection(BenchRun benchRun) {
+        this.benchRun = benchRun;
+        this.keys = Math.min(KEYS_MAX, benchRun.scale().coins());
     }
 
     List<BenchRow> run() {
         List<BenchRow> rows = new ArrayList<>();
-        if (stage.wants("ours-large-map")) {
+        if (benchRun.wants("ours-large-map")) {
             rows.add(measure("ours-large-map", "ReplicatedMap", map()));
         }
-        if (stage.wants("ours-large-machine")) {
+        if (benchRun.wants("ours-large-machine")) {
             rows.add(measure("ours-large-machine", "StateMachine", Mount.of(Counters::new)));
         }
         return rows;
@@ -70,10 +70,11 @@ final class LargeStateSection {
     private BenchRow measure(String row, String kind, Mount mount) {
         List<Window> windows;
         try (TemporaryFolder folder = TemporaryFolder.create()) {
-            GroupOptions options = stage.options(ClientOptions.DEFAULT).withFolder(folder.path(), Durability.DURABLE);
-            try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, mount);
+            GroupOptions options =
+                    benchRun.options(ClientOptions.DEFAULT).withFolder(folder.path(), Durability.DURABLE);
+            try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, options, mount);
                     Client client = group.client(Identities.generate())) {
-                stage.report("filling the " + kind);
+                benchRun.report("filling the " + kind);
                 for (int first = 0; first < keys; first += KEYS_A_COMMAND) {
                     client.execute(first + " " + Math.min(KEYS_A_COMMAND, keys - first))
                             .orThrow();
@@ -81,10 +82,10 @@ final class LargeStateSection {
                 windows = update(client, kind);
             }
             long startNanos = System.nanoTime();
-            try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, mount);
+            try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, options, mount);
                     Client client = group.client(Identities.generate())) {
                 client.execute("0 1").orThrow();
-                stage.note(Figure.of(
+                benchRun.note(Figure.of(
                         kind + ": from a restart to the first answer", (System.nanoTime() - startNanos) / 1e9, "s"));
             }
         }
@@ -99,23 +100,23 @@ final class LargeStateSection {
     private List<Window> update(Client client, String kind) {
         SplittableRandom random = new SplittableRandom(1);
         Load load = unused -> window(client, random);
-        stage.report("warming up");
+        benchRun.report("warming up");
         load.run(0);
         OptionalLong before = writtenBytes();
         snapshots.set(0);
         List<Window> windows = new ArrayList<>();
         while (windows.size() < WINDOWS) {
-            stage.report("updating the " + kind);
+            benchRun.report("updating the " + kind);
             windows.add(load.measure(0));
         }
         double commands = WINDOWS * WINDOW_COMMANDS;
-        before.ifPresent(bytes -> stage.note(Figure.of(
+        before.ifPresent(bytes -> benchRun.note(Figure.of(
                 kind + ": written for a command by four replicas",
                 (writtenBytes().orElseThrow() - bytes) / commands / 1024,
                 "KiB")));
         if (snapshots.get() > 0) {
-            stage.note(
-                    Figure.of(kind + ": commands for each snapshot", commands * Stage.REPLICAS / snapshots.get(), ""));
+            benchRun.note(Figure.of(
+                    kind + ": commands for each snapshot", commands * BenchRun.REPLICAS / snapshots.get(), ""));
         }
         return windows;
     }

@@ -12,12 +12,12 @@ import java.util.stream.Stream;
 import org.kingcobra.bench.EchoSection.EchoService;
 import org.kingcobra.bench.kill.NumberedLoad;
 import org.kingcobra.bench.kill.ProcessGroup;
-import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
-import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.CpuTime;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.PacedLoad;
 import org.kingcobra.bench.measure.Pipeline;
@@ -46,7 +46,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
 
     @Override
     public List<Mount> get() {
-        return List.of(EchoService.mount(), Holders.ledger(), NumberedLoad.mount());
+        return List.of(EchoService.mount(), CoinHolders.ledger(), NumberedLoad.mount());
     }
 
     /** Operations a second, over a third of the warm-up's time after it. */
@@ -56,28 +56,30 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     /** Loopback TLS beside an embedded group. Without fsync, only the latency is measured. */
-    static List<BenchRow> tls(Stage stage, Durability durability) {
+    static List<BenchRow> tls(BenchRun benchRun, Durability durability) {
         ClientOptions options = EchoLoad.PIPELINED.clientOptions();
         try (TemporaryFolder folder = TemporaryFolder.create();
                 ReplicaGroup embedded = Replicas.embedded(
-                        Stage.REPLICAS,
-                        stage.options(options).withFolder(folder.path(), durability),
+                        BenchRun.REPLICAS,
+                        benchRun.options(options).withFolder(folder.path(), durability),
                         EchoService.mount(),
-                        Holders.ledger());
+                        CoinHolders.ledger());
                 ProcessGroup processes = new ProcessGroup(ProcessSection.class, durability)) {
-            stage.report("starting four processes");
+            benchRun.report("starting four processes");
             var unused = processes.startAll();
             List<BenchRow> rows = new ArrayList<>();
             List<Entrant> near = entrants("embedded-", durability, embedded::client);
             List<Entrant> far = entrants("tls-", durability, identity -> processes.client(identity, options));
             for (int i = 0; i < near.size(); i++) {
-                stage.report("warming up the four processes");
+                benchRun.report("warming up the four processes");
                 var unusedWindow = far.get(i)
                         .load()
-                        .run(WARMUP_WINDOWS / near.size() * stage.scale().pace().windowNanos());
-                rows.addAll(stage.contest(near.get(i), far.get(i)));
+                        .run(WARMUP_WINDOWS
+                                / near.size()
+                                * benchRun.scale().pace().windowNanos());
+                rows.addAll(benchRun.contest(near.get(i), far.get(i)));
             }
-            rows.forEach(row -> noteTargets(stage, row));
+            rows.forEach(row -> noteTargets(benchRun, row));
             return rows;
         }
     }
@@ -132,16 +134,16 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         };
     }
 
-    private static void noteTargets(Stage stage, BenchRow row) {
+    private static void noteTargets(BenchRun benchRun, BenchRow row) {
         if (row.name().matches("tls-.*closed-1-0")) {
-            stage.note(Figure.of(
+            benchRun.note(Figure.of(
                             row.name() + ", median latency",
                             1e3 * row.latencyMillis(50).orElseThrow(),
                             "us")
                     .atMost(800));
         } else {
             row.ratios()
-                    .forEach(ratio -> stage.note(Figure.of(
+                    .forEach(ratio -> benchRun.note(Figure.of(
                                     row.name() + " against embedded",
                                     100 * ratio.times().median(),
                                     "%")
@@ -150,28 +152,28 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     /** A follower loses its folder and joins again, while random coins move at 60 % of the peak. */
-    static List<BenchRow> join(Stage stage) {
+    static List<BenchRow> join(BenchRun benchRun) {
         try (ProcessGroup group = new ProcessGroup(ProcessSection.class, Durability.DURABLE)) {
-            stage.report("starting four processes, and minting");
+            benchRun.report("starting four processes, and minting");
             var unused = group.startAll();
             Pipeline.Shape shape = TransferSection.COALESCED;
             Pipeline.Target transfers = new Wallets(
                             identity -> group.client(identity, UNDER_FAULTS),
-                            stage.scale().coins())
+                            benchRun.scale().coins())
                     .moving(shape.operations());
-            Duration window = Duration.ofMillis(stage.scale().pace().windowMillis());
+            Duration window = Duration.ofMillis(benchRun.scale().pace().windowMillis());
             try (PacedLoad load = PacedLoad.start(
                     shape, transfers, SHARE_OF_PEAK * peak(new Pipeline(shape, transfers), window.multipliedBy(3)))) {
                 Uninterruptibles.sleepUninterruptibly(window);
-                measureJoin(stage, group, load);
+                measureJoin(benchRun, group, load);
             }
             group.awaitEqual();
         }
         return List.of();
     }
 
-    private static void measureJoin(Stage stage, ProcessGroup group, PacedLoad load) {
-        stage.report("an empty replica joins");
+    private static void measureJoin(BenchRun benchRun, ProcessGroup group, PacedLoad load) {
+        benchRun.report("an empty replica joins");
         int joiner = (group.leader() + 1) % ProcessGroup.REPLICAS;
         double before = load.lap().perSecond();
         group.kill(joiner);
@@ -179,17 +181,17 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         group.start(joiner);
         double seconds = group.awaitLevel();
         PacedLoad.Lap during = load.lap();
-        stage.note(Figure.of(
+        benchRun.note(Figure.of(
                         String.format(
                                 Locale.ROOT,
                                 "join with %,d coins",
-                                stage.scale().coins()),
+                                benchRun.scale().coins()),
                         seconds,
                         "s")
                 .atMost(60));
-        stage.note(Figure.of("transfers before the join", before, "a second"));
-        stage.note(Figure.of("transfers during the join", 100 * during.perSecond() / before, "%")
+        benchRun.note(Figure.of("transfers before the join", before, "a second"));
+        benchRun.note(Figure.of("transfers during the join", 100 * during.perSecond() / before, "%")
                 .atLeast(80));
-        stage.note(Figure.of("longest pause during the join", during.pauseMillis(), "ms"));
+        benchRun.note(Figure.of("longest pause during the join", during.pauseMillis(), "ms"));
     }
 }

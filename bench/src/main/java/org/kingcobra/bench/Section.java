@@ -20,15 +20,14 @@ enum Section {
     CIRCULATION("ours-circulation-(columns|calls)"),
     FUSE("fuse-10{1,3}"),
     /** This part and the following run only when they are named. */
-    
     PEERS("(ratis|jraft|other|kingcobra)-(fsync|nosync)-(1|4|16|64)|bftsmart-nosync-(1|4|16|64)"),
     EMBEDDED("(other|kingcobra)-(single|transfers)"),
     SLOW_LEADER("(other|kingcobra)-(timely|slow)-(1|64)"),
     TERMS("kingcobra-(permanent|terms)"),
     SIZES("(other|kingcobra)-n(4|7|10|16)-(0|20)ms-(1|64)"),
-    
+
     LARGE_STATE("ours-large-(map|machine)"),
-    
+
     TLS("(embedded|tls)-(1-0|closed-1-0|transfers-4000)"),
     ASYNC("(embedded|tls)-async-closed-1-0"),
     JOIN("ours-join"),
@@ -59,7 +58,7 @@ enum Section {
         return this == SUMMARY || this == SLOW_LEADER || this == TERMS || this == SIZES;
     }
 
-    List<BenchRow> run(Stage stage, Comparison comparison) {
+    List<BenchRow> run(BenchRun benchRun, Comparison comparison) {
         return switch (this) {
             case SUMMARY -> comparison.summary();
             case PEERS -> comparison.peers();
@@ -67,25 +66,24 @@ enum Section {
             case SLOW_LEADER -> comparison.slowLeaders();
             case TERMS -> comparison.terms();
             case SIZES -> comparison.sizes();
-            case TRANSFERS -> TransferSection.inMemory(stage);
-            case DURABLE -> TransferSection.durable(stage);
-            case BATCH1000 -> new EchoSection(EchoLoad.BATCH_1000).run(stage);
-            case BATCH100 -> new EchoSection(EchoLoad.BATCH_100).run(stage);
-            case PIPELINED -> new EchoSection(EchoLoad.PIPELINED).run(stage);
-            case CLOSED -> new EchoSection(EchoLoad.CLOSED).run(stage);
-            case IDLE -> EchoSection.idle(stage);
-            case CIRCULATION -> new CirculationSection().run(stage);
-            
-            case LARGE_STATE -> new LargeStateSection(stage).run();
-            
-            case TLS -> ProcessSection.tls(stage, Durability.DURABLE);
-            case ASYNC -> ProcessSection.tls(stage, Durability.ASYNC);
-            case INVENTORY -> InventorySection.run(stage);
-            case JOIN -> ProcessSection.join(stage);
-            case BACKUP -> BackupSection.run(stage);
-            case STRANGERS -> StrangerSection.run(stage);
-            case FUSE -> new FuseSection().run(stage);
-            
+            case TRANSFERS -> TransferSection.inMemory(benchRun);
+            case DURABLE -> TransferSection.durable(benchRun);
+            case BATCH1000 -> new EchoSection(EchoLoad.BATCH_1000).run(benchRun);
+            case BATCH100 -> new EchoSection(EchoLoad.BATCH_100).run(benchRun);
+            case PIPELINED -> new EchoSection(EchoLoad.PIPELINED).run(benchRun);
+            case CLOSED -> new EchoSection(EchoLoad.CLOSED).run(benchRun);
+            case IDLE -> EchoSection.idle(benchRun);
+            case CIRCULATION -> new CirculationSection().run(benchRun);
+
+            case LARGE_STATE -> new LargeStateSection(benchRun).run();
+
+            case TLS -> ProcessSection.tls(benchRun, Durability.DURABLE);
+            case ASYNC -> ProcessSection.tls(benchRun, Durability.ASYNC);
+            case INVENTORY -> InventorySection.run(benchRun);
+            case JOIN -> ProcessSection.join(benchRun);
+            case BACKUP -> BackupSection.run(benchRun);
+            case STRANGERS -> StrangerSection.run(benchRun);
+            case FUSE -> new FuseSection().run(benchRun);
         };
     }
 

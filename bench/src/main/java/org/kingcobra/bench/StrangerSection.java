@@ -9,7 +9,7 @@ import org.kingcobra.bench.StrangerFlood.Tactic;
 import org.kingcobra.bench.kill.ProcessGroup;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
-import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.Client;
@@ -28,9 +28,9 @@ final class StrangerSection {
 
     private StrangerSection() {}
 
-    static List<BenchRow> run(Stage stage) {
+    static List<BenchRow> run(BenchRun benchRun) {
         try (ProcessGroup group = new ProcessGroup(ProcessSection.class, Durability.DURABLE)) {
-            stage.report("starting four processes");
+            benchRun.report("starting four processes");
             var unused = group.startAll();
             GroupConfig config = group.config();
             GroupAuthority authority = new GroupAuthority(
@@ -39,14 +39,14 @@ final class StrangerSection {
             List<Client> clients = Stream.generate(() -> listed(group, authority))
                     .limit(CLIENTS)
                     .toList();
-            stage.report("warming up the four processes");
+            benchRun.report("warming up the four processes");
             var unusedWindow = flooded(config, Tactic.REQUESTS, closedLoop(clients, CLIENTS))
-                    .run(WARMUP_WINDOWS * stage.scale().pace().windowNanos());
+                    .run(WARMUP_WINDOWS * benchRun.scale().pace().windowNanos());
             List<BenchRow> rows = new ArrayList<>();
             for (int count : List.of(1, CLIENTS)) {
                 Load calm = closedLoop(clients, count);
                 String title = "closed loop, " + count + " listed, ";
-                rows.addAll(stage.contest(
+                rows.addAll(benchRun.contest(
                         new Entrant(
                                 "listed-calm-" + count,
                                 title + "undisturbed",
@@ -59,20 +59,20 @@ final class StrangerSection {
                                 ProcessSection.withoutCpu(flooded(config, Tactic.REQUESTS, calm)))));
             }
             rows.forEach(row -> row.ratios()
-                    .forEach(ratio -> stage.note(Figure.of(
+                    .forEach(ratio -> benchRun.note(Figure.of(
                                     row.name() + " against undisturbed",
                                     100 * ratio.times().median(),
                                     "%")
                             .atLeast(KEPT_PERCENT_MIN))));
-            rows.addAll(underHandshakes(stage, config, closedLoop(clients, CLIENTS)));
+            rows.addAll(underHandshakes(benchRun, config, closedLoop(clients, CLIENTS)));
             return rows;
         }
     }
 
     /** These rows have no target: the stranger's half of each handshake takes this machine's processors too. */
-    private static List<BenchRow> underHandshakes(Stage stage, GroupConfig config, Load calm) {
+    private static List<BenchRow> underHandshakes(BenchRun benchRun, GroupConfig config, Load calm) {
         String title = "closed loop, " + CLIENTS + " listed, ";
-        return stage.contest(
+        return benchRun.contest(
                 new Entrant(
                         "listed-calm-handshakes", title + "undisturbed", "operations", ProcessSection.withoutCpu(calm)),
                 new Entrant(

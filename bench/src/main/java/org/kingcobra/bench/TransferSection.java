@@ -3,10 +3,10 @@ package org.kingcobra.bench;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.peer.TemporaryFolder;
@@ -28,16 +28,16 @@ final class TransferSection {
 
     private TransferSection() {}
 
-    static List<BenchRow> inMemory(Stage stage) {
+    static List<BenchRow> inMemory(BenchRun benchRun) {
         List<BenchRow> rows = new ArrayList<>();
-        try (ReplicaGroup group = stage.group(EchoLoad.PIPELINED.clientOptions(), Holders.ledger())) {
+        try (ReplicaGroup group = benchRun.group(EchoLoad.PIPELINED.clientOptions(), CoinHolders.ledger())) {
             Wallets purses = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
                 String name = "transfers-" + shape.operations();
                 byte[] body = new byte[purses.bytesOf(shape.operations())];
                 Load injected =
-                        Load.lazy(() -> new Pipeline(shape, stage.injector().sending(body, EchoLoad.CLIENTS)));
-                rows.addAll(stage.contest(
+                        Load.lazy(() -> new Pipeline(shape, benchRun.injector().sending(body, EchoLoad.CLIENTS)));
+                rows.addAll(benchRun.contest(
                         new Entrant("injected-" + name, title(shape), UNIT, injected),
                         new Entrant(
                                 "ours-" + name,
@@ -50,18 +50,20 @@ final class TransferSection {
     }
 
     /** No rows on the artifact's engine, which writes no files. */
-    static List<BenchRow> durable(Stage stage) {
-        GroupOptions options = stage.options(EchoLoad.PIPELINED.clientOptions());
+    static List<BenchRow> durable(BenchRun benchRun) {
+        GroupOptions options = benchRun.options(EchoLoad.PIPELINED.clientOptions());
         List<BenchRow> rows = new ArrayList<>();
         if (options.engine().equals(Optional.of("bftsmart"))) {
             return rows;
         }
         try (TemporaryFolder folder = TemporaryFolder.create();
                 ReplicaGroup group = Replicas.embedded(
-                        Stage.REPLICAS, options.withFolder(folder.path(), Durability.DURABLE), Holders.ledger())) {
+                        BenchRun.REPLICAS,
+                        options.withFolder(folder.path(), Durability.DURABLE),
+                        CoinHolders.ledger())) {
             Wallets purses = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
-                rows.addAll(stage.contest(new Entrant(
+                rows.addAll(benchRun.contest(new Entrant(
                         "ours-durable-" + shape.operations(),
                         title(shape) + ", DURABLE on " + folder.fileSystem(),
                         UNIT,

@@ -12,11 +12,11 @@ import org.kingcobra.sim.check.Violations;
 
 /** I4, each coin is where its spends have brought it, and I5, what was minted is held or gone: after every batch. */
 final class MoneyInvariants implements Check {
-    private final CoinBook book;
+    private final CoinModel book;
     private final Violations findings;
     private long checked;
 
-    MoneyInvariants(CoinBook book, Violations findings) {
+    MoneyInvariants(CoinModel book, Violations findings) {
         this.book = book;
         this.findings = findings;
     }

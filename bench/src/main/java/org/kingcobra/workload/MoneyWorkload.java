@@ -63,12 +63,12 @@ public final class MoneyWorkload implements Workload {
     private final class Trade implements Session {
         private final LedgerConfiguration configuration;
         private final List<ClientId> clients;
-        private final CoinBook book;
+        private final CoinModel book;
 
         Trade(ClientId mint, List<ClientId> clients) {
             this.configuration = LedgerConfiguration.usual(mint, SUPPLY_CAP);
             this.clients = clients;
-            this.book = new CoinBook(mint);
+            this.book = new CoinModel(mint);
         }
 
         @Override

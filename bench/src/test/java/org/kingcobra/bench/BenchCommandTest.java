@@ -83,7 +83,6 @@ class BenchCommandTest {
                 "--only peers --engine bftsmart",
                 "--only fuse --html .",
                 "--coins 5",
-                
                 "--jmh --only fuse"
             })
     void wrongUsageIsExplainedAndPrintsNothingElse(String options) {

@@ -31,9 +31,7 @@ class BenchTableIT {
             "ours-circulation-columns",
             "ours-circulation-calls",
             "ours-durable-4000",
-            
             "ours-idle,",
-            
             "floor");
 
     @Test
@@ -53,7 +51,6 @@ class BenchTableIT {
                     "--quick",
                     "--window-millis=20",
                     "--coins=1024000",
-                    
                     "--only=closed,pipelined,transfers,circulation,ours-durable-4000,idle");
             assertEquals(ExitCode.OK, status, err::toString);
         } finally {

@@ -1,14 +1,16 @@
 package org.kingcobra.bench;
 
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import org.kingcobra.bench.report.Report;
-import java.util.function.Function;
-import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.report.TextTable;
-import org.kingcobra.bench.report.Machine;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.report.Machine;
+import org.kingcobra.bench.report.Report;
+import org.kingcobra.bench.report.TextTable;
+
 /**
  * Long runs on a large ledger (docs/bench.md). They print their figures and assert no time. By default they are short;
  * the system properties {@code coins} and {@code transfers} set their size.
@@ -33,10 +35,10 @@ class CapacityIT {
         measure("that proof, verified offline", run -> new EndlessSection(run, TRANSFERS).run());
     }
 
-    private static void measure(String expectedFigure, Function<Stage, List<BenchRow>> section) {
+    private static void measure(String expectedFigure, Function<BenchRun, List<BenchRow>> section) {
         Scale scale = (COINS < Scale.FULL.coins() ? Scale.QUICK : Scale.FULL).with(null, COINS);
         Machine machine = Machine.here();
-        try (Stage run = new Stage(scale, "smart", List.of(), progress -> {}, summary -> {})) {
+        try (BenchRun run = new BenchRun(scale, "smart", List.of(), progress -> {}, summary -> {})) {
             List<BenchRow> rows = section.apply(run);
             String table = TextTable.of(new Report(machine, "smart", scale.pace(), rows, run.figures(), List.of()));
             System.out.print(table);

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
-import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Load;
@@ -22,11 +22,8 @@ import org.kingcobra.bft.Replicas;
 
 /** One long run on a large ledger: what checkpoints add to an operation, how far the group gets, and its heap. */
 final class CapacitySection {
-/** The length of a full run. */
-static final long TRANSFERS_TARGET = 70_000_000;
-
-
-    
+    /** The length of a full run. */
+    static final long TRANSFERS_TARGET = 70_000_000;
 
     static final int COIN_BYTES_MAX = 24;
     private static final int HOP_BYTES_MAX = 32;
@@ -38,23 +35,23 @@ static final long TRANSFERS_TARGET = 70_000_000;
 
     static final double MEBIBYTE = 1 << 20;
 
-    private final Stage stage;
+    private final BenchRun benchRun;
     private final Scale scale;
     private final long transfersWanted;
-private long transfers;
+    private long transfers;
 
-    CapacitySection(Stage stage, long transfersWanted) {
-this.transfersWanted = transfersWanted;
-        this.stage = stage;
-        this.scale = stage.scale();
+    CapacitySection(BenchRun benchRun, long transfersWanted) {
+        this.transfersWanted = transfersWanted;
+        this.benchRun = benchRun;
+        this.scale = benchRun.scale();
     }
 
     List<BenchRow> run() {
         long heapBefore = liveHeapBytes();
-        try (ReplicaGroup group = stage.group(EchoLoad.PIPELINED.clientOptions(), Holders.ledger())) {
+        try (ReplicaGroup group = benchRun.group(EchoLoad.PIPELINED.clientOptions(), CoinHolders.ledger())) {
             Wallets purses = new Wallets(group::client, scale.coins());
             List<Window> windows = transfer(purses);
-            noteHeap((liveHeapBytes() - heapBefore - purses.heapBytes()) / Stage.REPLICAS);
+            noteHeap((liveHeapBytes() - heapBefore - purses.heapBytes()) / BenchRun.REPLICAS);
             noteDelay(purses, "");
             noteState(group);
             String title = String.format(Locale.ROOT, "capacity: %,d coins, no warm-up", scale.coins());
@@ -64,18 +61,18 @@ this.transfersWanted = transfersWanted;
 
     /** Only the delay by checkpoints, in memory and in a folder. */
     List<BenchRow> checkpoints() {
-        GroupOptions options = stage.options(EchoLoad.PIPELINED.clientOptions());
+        GroupOptions options = benchRun.options(EchoLoad.PIPELINED.clientOptions());
         checkpoints(options, "MEMORY: ");
-try (TemporaryFolder folder = TemporaryFolder.create()) {
-checkpoints(options.withFolder(folder.path(), Durability.DURABLE), "DURABLE: ");
-}
-return List.of();
+        try (TemporaryFolder folder = TemporaryFolder.create()) {
+            checkpoints(options.withFolder(folder.path(), Durability.DURABLE), "DURABLE: ");
+        }
+        return List.of();
     }
 
     private void checkpoints(GroupOptions options, String mode) {
-        try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, Holders.ledger())) {
+        try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, options, CoinHolders.ledger())) {
             Wallets purses = new Wallets(group::client, scale.coins());
-            stage.report("warming up");
+            benchRun.report("warming up");
             probe(purses).run(scale.circulationPace().warmupNanos());
             noteDelay(purses, mode);
         }
@@ -85,19 +82,19 @@ return List.of();
         Load load = new Pipeline(TransferSection.COALESCED, purses.moving(TransferSection.COALESCED.operations()));
         List<Window> windows = new ArrayList<>();
         while (transfers < transfersWanted) {
-            stage.report(transfers + " of " + transfersWanted + " transfers");
+            benchRun.report(transfers + " of " + transfersWanted + " transfers");
             Window window = load.measure(scale.pace().windowNanos());
             windows.add(window);
             transfers += window.operations();
         }
-        stage.note(Figure.of("transfers in one run", (double) transfers, "").atLeast((double) TRANSFERS_TARGET));
+        benchRun.note(Figure.of("transfers in one run", (double) transfers, "").atLeast((double) TRANSFERS_TARGET));
         return windows;
     }
 
     /** Minting a coin leaves a hop too. */
     private void noteHeap(long bytes) {
         long allowed = (long) COIN_BYTES_MAX * scale.coins() + HOP_BYTES_MAX * (scale.coins() + transfers);
-        stage.note(Figure.of("heap of a replica (24 B a coin, 32 B a hop)", bytes / MEBIBYTE, "MiB")
+        benchRun.note(Figure.of("heap of a replica (24 B a coin, 32 B a hop)", bytes / MEBIBYTE, "MiB")
                 .atMost(allowed / MEBIBYTE));
     }
 
@@ -108,19 +105,20 @@ return List.of();
         long probes = Math.min(PROBES, 1 + transfersWanted / PROBE_TRANSFERS);
         long longestWithoutPause = 0;
         while (nanos.getTotalCount() < probes) {
-            stage.report("measuring checkpoints");
+            benchRun.report("measuring checkpoints");
             long collectedBefore = collectorMillis();
             long latency = probe.run(0).latencyNanos().getMaxValue(); // one operation
             nanos.recordValue(latency);
             longestWithoutPause = Math.max(longestWithoutPause, collectorMillis() == collectedBefore ? latency : 0);
         }
         long median = nanos.getValueAtPercentile(50);
-        stage.note(Figure.of(
+        benchRun.note(Figure.of(
                 mode + "median of " + nanos.getTotalCount() + " operations, one at a time", median / 1e6, "ms"));
-        stage.note(Figure.of(mode + "their 99th percentile", nanos.getValueAtPercentile(99) / 1e6, "ms"));
-        stage.note(Figure.of(mode + "their longest delay beyond the median", (nanos.getMaxValue() - median) / 1e6, "ms")
-                .atMost(DELAY_MILLIS_MAX));
-        stage.note(Figure.of(
+        benchRun.note(Figure.of(mode + "their 99th percentile", nanos.getValueAtPercentile(99) / 1e6, "ms"));
+        benchRun.note(
+                Figure.of(mode + "their longest delay beyond the median", (nanos.getMaxValue() - median) / 1e6, "ms")
+                        .atMost(DELAY_MILLIS_MAX));
+        benchRun.note(Figure.of(
                 mode + "the same, of those that met no collection", (longestWithoutPause - median) / 1e6, "ms"));
     }
 
@@ -135,7 +133,7 @@ return List.of();
     }
 
     private void noteState(ReplicaGroup group) {
-        for (int replica = 0; replica < Stage.REPLICAS; replica++) {
+        for (int replica = 0; replica < BenchRun.REPLICAS; replica++) {
             if (!group.status(replica).running()) {
                 throw new LoadFailedException("replica " + replica + " has stopped; the log says why");
             }
@@ -143,7 +141,7 @@ return List.of();
         long bytes = group.snapshot(0).pages().stream()
                 .mapToLong(page -> page.bytes().size())
                 .sum();
-        stage.note(Figure.of("state of a replica, without its archive", bytes / MEBIBYTE, "MiB"));
+        benchRun.note(Figure.of("state of a replica, without its archive", bytes / MEBIBYTE, "MiB"));
     }
 
     static long liveHeapBytes() {

@@ -10,7 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Identities;
@@ -46,7 +46,7 @@ class CirculationTest {
     @Test
     void everyDrawnCoinMovesByTheSignatureOfItsHolderAndAllCoinsTakePart() {
         for (int transfers : new int[] {1, 40}) {
-            try (ReplicaGroup group = Replicas.embedded(1, Holders.ledger())) {
+            try (ReplicaGroup group = Replicas.embedded(1, CoinHolders.ledger())) {
                 send(new Circulation(group, PEOPLE, COINS, transfers), COMMANDS * 40 / transfers, 3);
                 assertEquals(List.of(), failures);
                 assertEquals(List.of(), group.inspect(0, Ledger.class, Ledger::audit));
@@ -68,7 +68,7 @@ class CirculationTest {
 
     @Test
     void soFewCoinsThatNoCommandMightFillAreRefused() {
-        try (ReplicaGroup group = Replicas.embedded(1, Holders.ledger())) {
+        try (ReplicaGroup group = Replicas.embedded(1, CoinHolders.ledger())) {
             assertThrows(IllegalArgumentException.class, () -> new Circulation(group, PEOPLE, COINS, 41));
         }
     }

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
-import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.peer.TemporaryFolder;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.Client;
@@ -35,9 +35,8 @@ import org.kingcobra.mac.TrailProof;
 
 /** One shipped replica in a folder, over a long history: its heap, its archive, and a proof of the first hop after a restart. */
 final class EndlessSection {
-/** The length of a full run. */
-static final long TRANSFERS_TARGET = 300_000_000;
-
+    /** The length of a full run. */
+    static final long TRANSFERS_TARGET = 300_000_000;
 
     private static final int SAMPLES = 6;
     private static final int COMMAND_TRANSFERS_MAX = 32_000;
@@ -54,24 +53,24 @@ static final long TRANSFERS_TARGET = 300_000_000;
 
     private static final int PADDINGS_A_SAMPLE = 16;
 
-    private final Stage stage;
+    private final BenchRun benchRun;
     private final Scale scale;
     private final List<Window> windows = new ArrayList<>();
     private final long transfersWanted;
-private long transfers;
+    private long transfers;
 
-    EndlessSection(Stage stage, long transfersWanted) {
-this.transfersWanted = transfersWanted;
-        this.stage = stage;
-        this.scale = stage.scale();
+    EndlessSection(BenchRun benchRun, long transfersWanted) {
+        this.transfersWanted = transfersWanted;
+        this.benchRun = benchRun;
+        this.scale = benchRun.scale();
     }
 
     List<BenchRow> run() {
         try (TemporaryFolder folder = TemporaryFolder.create()) {
             GroupOptions options =
-                    stage.options(EchoLoad.PIPELINED.clientOptions()).withFolder(folder.path(), Durability.DURABLE);
+                    benchRun.options(EchoLoad.PIPELINED.clientOptions()).withFolder(folder.path(), Durability.DURABLE);
             transfer(options);
-            stage.note(Figure.of(
+            benchRun.note(Figure.of(
                     "archive files, for each hop",
                     (double) archiveBytes(folder.path()) / (transfers + scale.coins()),
                     "B"));
@@ -98,7 +97,7 @@ this.transfersWanted = transfersWanted;
     }
 
     private void transfer(GroupOptions options) {
-        try (ReplicaGroup group = Replicas.embedded(1, options, Holders.ledger());
+        try (ReplicaGroup group = Replicas.embedded(1, options, CoinHolders.ledger());
                 Client client = group.client(Identities.generate())) {
             long empty = CapacitySection.liveHeapBytes();
             Wallets purses = new Wallets(group::client, scale.coins());
@@ -114,18 +113,18 @@ this.transfersWanted = transfersWanted;
                 long loaded = CapacitySection.liveHeapBytes() - empty - purses.heapBytes();
                 atRest[sample] = heapAtRest(client) - empty - purses.heapBytes();
                 String when = String.format(Locale.ROOT, "heap after %,d transfers", transfers);
-                stage.note(Figure.of(when + ", under load", loaded / MEBIBYTE, "MiB"));
-                stage.note(Figure.of(when + ", at rest", atRest[sample] / MEBIBYTE, "MiB"));
+                benchRun.note(Figure.of(when + ", under load", loaded / MEBIBYTE, "MiB"));
+                benchRun.note(Figure.of(when + ", at rest", atRest[sample] / MEBIBYTE, "MiB"));
             }
             double most = (double) Longs.max(atRest);
-            stage.note(Figure.of("transfers on one replica", (double) transfers, "")
+            benchRun.note(Figure.of("transfers on one replica", (double) transfers, "")
                     .atLeast((double) TRANSFERS_TARGET));
-            stage.note(Figure.of(
+            benchRun.note(Figure.of(
                             "heap growth at rest, for each later transfer",
                             (most - atRest[0]) / (transfers - firstTransfers),
                             "B")
                     .atMost(GROWTH_BYTES_MAX));
-            stage.note(Figure.of("heap at rest, for each coin", most / scale.coins(), "B")
+            benchRun.note(Figure.of("heap at rest, for each coin", most / scale.coins(), "B")
                     .atMost(CapacitySection.COIN_BYTES_MAX));
         }
     }
@@ -136,8 +135,8 @@ this.transfersWanted = transfersWanted;
         long before = transfers;
         long nanos = 0;
         do {
-            stage.report(transfers + " of " + transfersWanted + " transfers");
-            Window window = load.run(Math.min(scale.pace().windowNanos(), Pace.QUICK.windowNanos()));
+            benchRun.report(transfers + " of " + transfersWanted + " transfers");
+            Window window = load.run(Math.min(scale.pace().windowNanos(), WindowPlan.QUICK.windowNanos()));
             latency.add(window.latencyNanos());
             nanos += window.nanos();
             transfers += window.operations();
@@ -146,13 +145,13 @@ this.transfersWanted = transfersWanted;
     }
 
     private void proveAfterRestart(GroupOptions options) {
-        stage.report("restarting");
+        benchRun.report("restarting");
         long start = System.nanoTime();
-        try (ReplicaGroup group = Replicas.embedded(1, options, Holders.ledger());
+        try (ReplicaGroup group = Replicas.embedded(1, options, CoinHolders.ledger());
                 Client client = group.client(Identities.generate())) {
             CoinId coin = new CoinId(1);
             ByteString bytes = client.call(new ProveTrail(coin, 1));
-            stage.note(Figure.of("from a restart to the proof of hop 1", (System.nanoTime() - start) / 1e9, "s"));
+            benchRun.note(Figure.of("from a restart to the proof of hop 1", (System.nanoTime() - start) / 1e9, "s"));
             TrailProof proof = TrailProof.decode(bytes)
                     .toOptional()
                     .orElseThrow(() -> new LoadFailedException("expected the bytes of a proof"));
@@ -161,7 +160,7 @@ this.transfersWanted = transfersWanted;
             if (!reason.isEmpty() || proof.trail().steps().get(0).hop().count() != transfers + scale.coins()) {
                 throw new LoadFailedException("expected a proof of hop 1 among all hops: " + reason);
             }
-            stage.note(Figure.of("that proof, verified offline in one call", bytes.size(), "B"));
+            benchRun.note(Figure.of("that proof, verified offline in one call", bytes.size(), "B"));
         }
     }
 

@@ -40,7 +40,7 @@ class MoneyInvariantsTest {
 
     private final ServiceHarness harness =
             ServiceHarness.with(Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)));
-    private final CoinBook book = new CoinBook(MINT.id());
+    private final CoinModel book = new CoinModel(MINT.id());
     private final Violations findings = new Violations();
     private final MoneyInvariants invariants = new MoneyInvariants(book, findings);
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.kingcobra.bench.compare.GroupSpec.Kind;
-import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Load;
@@ -62,7 +62,7 @@ final class KingCobraGroup implements MeasuredGroup {
         this.spec = spec;
         this.service = service;
         Mount[] mounts = spec.kind() == Kind.LEDGER
-                ? new Mount[] {Holders.ledger()}
+                ? new Mount[] {CoinHolders.ledger()}
                 : service.mounts().toArray(Mount[]::new);
         this.hosting = switch (spec.kind()) {
             case TLS -> new TlsGroup(spec, EngineSettings.DEFAULT, folder, mounts);

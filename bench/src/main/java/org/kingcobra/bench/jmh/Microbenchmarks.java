@@ -13,8 +13,8 @@ import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.CpuTime;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
@@ -37,7 +37,7 @@ public final class Microbenchmarks {
     private Microbenchmarks() {}
 
     /** Those whose class has this text in its name. */
-    public static List<BenchRow> run(String included, Pace pace, int coins) {
+    public static List<BenchRow> run(String included, WindowPlan pace, int coins) {
         System.setProperty(NO_LOCK_FILE, "true");
         Options options = new OptionsBuilder()
                 .include(Microbenchmarks.class.getPackageName() + "\\..*" + included)

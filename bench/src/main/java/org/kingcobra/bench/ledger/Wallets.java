@@ -20,12 +20,12 @@ public final class Wallets {
     private static final int SEED = 1_007;
     private static final int PEOPLE = RandomTransfers.PEOPLE;
 
-    private final Holders holders;
+    private final CoinHolders holders;
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final RandomTransfers source;
 
     public Wallets(Function<Identity, Client> connect, int coins) {
-        this.holders = new Holders(connect, PEOPLE, coins);
+        this.holders = new CoinHolders(connect, PEOPLE, coins);
         this.source = new RandomTransfers(coins);
     }
 

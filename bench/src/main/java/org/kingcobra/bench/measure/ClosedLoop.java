@@ -31,7 +31,7 @@ public final class ClosedLoop implements Load {
         ConcurrentHistogram latencies = new ConcurrentHistogram(Window.LATENCY_DIGITS);
         LongAdder operations = new LongAdder();
         long start = System.nanoTime();
-        Crew.run(clients, client -> {
+        LoadThreads.run(clients, client -> {
             long now = System.nanoTime();
             do { // at least once, however late the thread came
                 long asked = now;

@@ -50,7 +50,7 @@ public final class Pipeline implements Load {
     @Override
     public Window run(long nanos) {
         Run run = new Run(System.nanoTime(), nanos);
-        Crew.run(shape.clients(), run::keepBusy);
+        LoadThreads.run(shape.clients(), run::keepBusy);
         return new Window(
                 run.answers.sum() * shape.operations(),
                 System.nanoTime() - run.startNanos,

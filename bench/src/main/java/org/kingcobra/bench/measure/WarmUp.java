@@ -9,7 +9,7 @@ public final class WarmUp {
     private WarmUp() {}
 
     /** Runs windows until the JIT compiler takes less than a tenth of the CPU time or of one core, and 20 at most. */
-    public static void run(Contest.Entrant entrant, long windowNanos) {
+    public static void run(InterleavedRuns.Entrant entrant, long windowNanos) {
         for (int i = 0; i < WINDOWS_MAX; i++) {
             CpuTime cpu = entrant.measure(windowNanos).cpu();
             if (cpu.compilerNanos() >= 0

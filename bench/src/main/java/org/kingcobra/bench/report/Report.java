@@ -3,8 +3,8 @@ package org.kingcobra.bench.report;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Spread;
+import org.kingcobra.bench.measure.WindowPlan;
 
 /**
  * One run of the bench.
@@ -13,7 +13,12 @@ import org.kingcobra.bench.measure.Spread;
  * @param summary the sentences that begin it; may be empty
  */
 public record Report(
-        Machine machine, String engine, Pace pace, List<BenchRow> rows, List<Figure> figures, List<String> summary) {
+        Machine machine,
+        String engine,
+        WindowPlan pace,
+        List<BenchRow> rows,
+        List<Figure> figures,
+        List<String> summary) {
     public Report {
         rows = List.copyOf(rows);
         figures = List.copyOf(figures);

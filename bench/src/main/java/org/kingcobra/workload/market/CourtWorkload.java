@@ -51,9 +51,9 @@ public final class CourtWorkload extends ActivityWorkload {
 
     /** A member that has turns to take begins nothing new, so that cases end within a short run. */
     private static ImmutableList<Activity> activities(Place place, Client client, RandomStream random) {
-        Paying paying = new Paying(place, client, random);
-        Judging judging = new Judging(place, client, random);
-        Trading trading = new Trading(place, client, random, paying, Optional.of(judging));
+        PaymentActivity paying = new PaymentActivity(place, client, random);
+        CourtActivity judging = new CourtActivity(place, client, random);
+        TradeActivity trading = new TradeActivity(place, client, random, paying, Optional.of(judging));
         SlipActivity promising = new SlipActivity(place, client, random, paying);
         return ImmutableList.of(() -> {
             paying.mintOnce();

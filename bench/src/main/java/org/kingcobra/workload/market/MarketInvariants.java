@@ -20,9 +20,9 @@ import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.workload.market.CheatBook.Proven;
-import org.kingcobra.workload.market.MarketBook.Deal;
-import org.kingcobra.workload.market.MarketBook.Settled;
+import org.kingcobra.workload.market.FraudModel.Proven;
+import org.kingcobra.workload.market.MarketModel.Deal;
+import org.kingcobra.workload.market.MarketModel.Settled;
 import org.kingcobra.workload.market.Participant.Thrown;
 
 /**
@@ -41,7 +41,7 @@ final class MarketInvariants implements Check {
      *
      * @param cheats who is dishonest from the start
      */
-    record Known(MarketBook book, List<Thrown> failures, Set<ClientId> cheats, ActivityCounts tally) {}
+    record Known(MarketModel book, List<Thrown> failures, Set<ClientId> cheats, ActivityCounts tally) {}
 
     private final Known known;
     private final Order order;
@@ -126,7 +126,7 @@ final class MarketInvariants implements Check {
     }
 
     private void rounds(Executed event) {
-        String topic = FusionService.topic(Measuring.CHANNEL);
+        String topic = FusionService.topic(SensorActivity.CHANNEL);
         event.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
                 .flatMap(leaf -> event(leaf, ClosedRound.class).stream())

@@ -42,8 +42,8 @@ final class MarketSession implements Session {
     private final Size size;
     private final ActivityCounts tally;
     private final Participant.Activities activities;
-    private final Calendar calendar;
-    private final MarketBook book;
+    private final MarketClock calendar;
+    private final MarketModel book;
     private final Map<ClientId, Mail> mail = new TreeMap<>();
     private final List<Thrown> failures = new ArrayList<>();
 
@@ -52,8 +52,8 @@ final class MarketSession implements Session {
         this.size = size;
         this.tally = tally;
         this.activities = activities;
-        this.book = new MarketBook(tally);
-        this.calendar = new Calendar(setting);
+        this.book = new MarketModel(tally);
+        this.calendar = new MarketClock(setting);
     }
 
     @Override

@@ -52,11 +52,11 @@ public final class MarketWorkload extends ActivityWorkload {
 
     /** In half of the groups the goods have a dispute window. */
     private static ImmutableList<Activity> activities(Place place, Client client, RandomStream random) {
-        Paying paying = new Paying(place, client, random);
-        Judging judging = new Judging(place, client, random);
+        PaymentActivity paying = new PaymentActivity(place, client, random);
+        CourtActivity judging = new CourtActivity(place, client, random);
         boolean isDisputable = (place.group().bytes().byteAt(2) & 1) == 0;
-        Trading trading =
-                new Trading(place, client, random, paying, isDisputable ? Optional.of(judging) : Optional.empty());
+        TradeActivity trading = new TradeActivity(
+                place, client, random, paying, isDisputable ? Optional.of(judging) : Optional.empty());
         ArrayDeque<Standing> standing = new ArrayDeque<>();
         return ImmutableList.of(
                 paying,
@@ -64,8 +64,8 @@ public final class MarketWorkload extends ActivityWorkload {
                 new SlipActivity(place, client, random, paying),
                 trading,
                 trading,
-                new Sharing(place, client, random),
-                new Measuring(place, client, random, standing),
+                new QueueActivity(place, client, random),
+                new SensorActivity(place, client, random, standing),
                 new ReadingActivity(place, client, random, standing),
                 judging);
     }

@@ -69,7 +69,7 @@ final class Participant extends ClientProgram {
     record Place(
             int me,
             Setting setting,
-            Calendar calendar,
+            MarketClock calendar,
             Map<ClientId, Mail> mail,
             Map<String, Integer> chores,
             List<Thrown> failures,

@@ -23,11 +23,11 @@ final class SlipActivity implements Activity {
     private final Place place;
     private final RandomStream random;
     private final MacClient purse;
-    private final Paying paying;
+    private final PaymentActivity paying;
     private final ArrayDeque<BlankSlip> blank = new ArrayDeque<>();
     private final ArrayDeque<PaymentSlip> signed = new ArrayDeque<>();
 
-    SlipActivity(Place place, Client client, RandomStream random, Paying paying) {
+    SlipActivity(Place place, Client client, RandomStream random, PaymentActivity paying) {
         this.place = place;
         this.random = random;
         this.purse = new MacClient(client);

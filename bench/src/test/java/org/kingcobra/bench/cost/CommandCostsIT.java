@@ -1,9 +1,11 @@
 package org.kingcobra.bench.cost;
 
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /**
  * Measures the most expensive envelope of each command on one replica, and prints the table (docs/costs.md). The system
  * property {@code only} selects the rows that contain its text.
@@ -11,9 +13,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 @Tag("nightly")
 class CommandCostsIT {
     private static final List<ServiceCosts> SERVICES = List.of(
-            LedgerCosts.COMMANDS, TransactionCosts.COMMANDS, TransactionCosts.WITH_PROOF_OF_WORK, EventNetCosts.COMMANDS,
-            IdempotencyCosts.COMMANDS, FusionCosts.COMMANDS, MarketCosts.COMMANDS, ExchangeCosts.COMMANDS,
-            CourtCosts.COMMANDS, CourtCosts.OF_ONE_ARBITER);
+            LedgerCosts.COMMANDS,
+            TransactionCosts.COMMANDS,
+            TransactionCosts.WITH_PROOF_OF_WORK,
+            EventNetCosts.COMMANDS,
+            IdempotencyCosts.COMMANDS,
+            FusionCosts.COMMANDS,
+            MarketCosts.COMMANDS,
+            ExchangeCosts.COMMANDS,
+            CourtCosts.COMMANDS,
+            CourtCosts.OF_ONE_ARBITER);
 
     @Test
     void theMostExpensiveEnvelopeOfEachCommandIsExecuted() {

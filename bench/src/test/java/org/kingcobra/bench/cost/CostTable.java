@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
@@ -70,7 +69,7 @@ public final class CostTable {
             for (ServiceCosts.Case command : service.cases()) {
                 String name = command.service() + " " + command.command();
                 if (name.contains(only)) {
-                    
+
                     long[] batchNanos = new long[BATCHES_MAX];
                     Arrays.fill(batchNanos, Long.MAX_VALUE);
                     for (int i = 1; i < RUNS; i++) {

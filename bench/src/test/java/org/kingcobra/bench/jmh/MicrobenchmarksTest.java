@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bench.ledger.LoneLedger;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bench.measure.Pace;
+import org.kingcobra.bench.measure.WindowPlan;
 
 class MicrobenchmarksTest {
-    private static final Pace SHORT = new Pace(1, 10, 10);
+    private static final WindowPlan SHORT = new WindowPlan(1, 10, 10);
 
     @Test
     void everySizeOfRoundIsARowThatTellsItsAllocation() {

@@ -5,8 +5,8 @@ import java.util.List;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.CpuTime;
-import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Spread;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.measure.Windows;
 
 /** One report with a row of every kind. */
@@ -40,7 +40,7 @@ final class Reports {
         return new Report(
                 machine,
                 "bftsmart",
-                new Pace(2, 1_000, 500),
+                new WindowPlan(2, 1_000, 500),
                 List.of(peer, ours, fuse),
                 List.of(
                         Figure.of("rate", 5, "times").atLeast(5),

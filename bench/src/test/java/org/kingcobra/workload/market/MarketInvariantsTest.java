@@ -59,7 +59,7 @@ class MarketInvariantsTest {
             FusionService.MOUNT,
             RequestService.mount(MINT.id()),
             Court.mount(CourtRules.usual(MINT.id(), List.of())));
-    private final MarketBook book = new MarketBook(new ActivityCounts());
+    private final MarketModel book = new MarketModel(new ActivityCounts());
     private final Violations findings = new Violations();
     private MarketInvariants invariants = invariants(Set.of());
     private int eventsSeen;

@@ -38,7 +38,7 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.request.RequestService;
 
-/** A whole cloud in one JVM: the ledger, fusion, the market and the court, with the members of a {@link Cast}. */
+/** A whole cloud in one JVM: the ledger, fusion, the market and the court, with the members of a {@link Population}. */
 public final class Cloud implements AutoCloseable {
     /** Stands for the engine where the services run without a group. */
     public static final String NO_ENGINE = "none";
@@ -53,20 +53,20 @@ public final class Cloud implements AutoCloseable {
 
     private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(5_000, 120_000);
 
-    private final Cast cast;
-    private final Venue venue;
-    private final Company company;
+    private final Population population;
+    private final ServiceHost host;
+    private final ParticipantKeys participants;
 
     /** Present where the engine can replace a replica. */
     private final Optional<ReplicaAct> attack;
 
-    private Cloud(Cast cast, Venue venue, boolean hasStandby) {
-        this.cast = cast;
-        this.venue = venue;
-        company = new Company(cast, venue);
-        attack = venue.group()
+    private Cloud(Population population, ServiceHost host, boolean hasStandby) {
+        this.population = population;
+        this.host = host;
+        participants = new ParticipantKeys(population, host);
+        attack = host.group()
                 .filter(group -> hasStandby)
-                .map(group -> new ReplicaAct(cast.tamperedReplica(), group, company.client("customer")));
+                .map(group -> new ReplicaAct(population.tamperedReplica(), group, participants.client("customer")));
     }
 
     /**
@@ -74,43 +74,48 @@ public final class Cloud implements AutoCloseable {
      *
      * @param engine by name; empty takes the library's own
      */
-    public static Cloud onGroup(Cast cast, Optional<String> engine) {
+    public static Cloud onGroup(Population population, Optional<String> engine) {
         String own = Replicas.engines().get(0);
         boolean hasStandby = engine.orElse(own).equals(own);
-        List<Identity> replicas = IntStream.range(0, Cast.REPLICAS + (hasStandby ? 1 : 0))
-                .mapToObj(id -> Company.identity(cast, replica(id)))
+        List<Identity> replicas = IntStream.range(0, Population.REPLICAS + (hasStandby ? 1 : 0))
+                .mapToObj(id -> ParticipantKeys.identity(population, replica(id)))
                 .toList();
         GroupOptions options = GroupOptions.DEFAULT
                 .withEngine(engine.orElse(own))
                 .withSettings(GroupOptions.EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
                 .withClient(PATIENT)
                 .withGenesis(
-                        Digest.of(ByteString.copyFromUtf8("demo " + cast.seed()))
+                        Digest.of(ByteString.copyFromUtf8("demo " + population.seed()))
                                 .bytes(),
                         replicas);
         if (hasStandby) {
-            options = options.withAuthority(authority(cast)).withStandbys(1);
+            options = options.withAuthority(authority(population)).withStandbys(1);
         }
         return new Cloud(
-                cast, Venue.onGroup(options, ReplicaAct.withShop(services(cast), /* isTampered= */ false)), hasStandby);
+                population,
+                ServiceHost.onGroup(options, ReplicaAct.withShop(services(population), /* isTampered= */ false)),
+                hasStandby);
     }
 
     /** Runs the same services in the calling thread, without replicas. All members fare as they do on a group. */
-    public static Cloud inThisThread(Cast cast) {
-        return new Cloud(cast, Venue.inThisThread(services(cast).toArray(Mount[]::new)), /* hasStandby= */ false);
+    public static Cloud inThisThread(Population population) {
+        return new Cloud(
+                population,
+                ServiceHost.inThisThread(services(population).toArray(Mount[]::new)),
+                /* hasStandby= */ false);
     }
 
-    private static ClientId authority(Cast cast) {
-        return Company.identity(cast, Company.AUTHORITY).id();
+    private static ClientId authority(Population population) {
+        return ParticipantKeys.identity(population, ParticipantKeys.AUTHORITY).id();
     }
 
     /** The court assumes a quarter of corrupt arbiters, or the true share if that is larger. */
-    private static List<Mount> services(Cast cast) {
-        ClientId authority = authority(cast);
-        List<ClientId> roll = cast.arbiters().stream()
-                .map(name -> Company.identity(cast, name).id())
+    private static List<Mount> services(Population population) {
+        ClientId authority = authority(population);
+        List<ClientId> roll = population.arbiters().stream()
+                .map(name -> ParticipantKeys.identity(population, name).id())
                 .toList();
-        int corruptPermille = (1_000 * cast.with(Conduct.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
+        int corruptPermille = (1_000 * population.with(Conduct.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
         PanelAssumptions usual = PanelAssumptions.USUAL;
         return List.of(
                 Ledger.mount(LedgerConfiguration.usual(authority, SUPPLY_CAP)),
@@ -127,25 +132,26 @@ public final class Cloud implements AutoCloseable {
     }
 
     /**
-     * Plays all rounds, and compares the group's record with the cast. Call it once.
+     * Plays all rounds, and compares the group's record with the population. Call it once.
      *
      * @param progress hears the number of each round that has ended
      */
     public CloudReport play(IntConsumer progress) {
-        attack.ifPresent(act -> act.play(services(cast)));
-        MoneyAct money = new MoneyAct(cast, company, venue);
+        attack.ifPresent(act -> act.play(services(population)));
+        MoneyAct money = new MoneyAct(population, participants, host);
         money.join();
         SortedMap<String, Long> unpaid = money.spendTwice();
-        SensorAct sensors = new SensorAct(cast, company);
-        MarketAct market = new MarketAct(cast, company, venue);
+        SensorAct sensors = new SensorAct(population, participants);
+        MarketAct market = new MarketAct(population, participants, host);
         market.open();
-        for (int round = 1; round <= cast.rounds(); round++) {
+        for (int round = 1; round <= population.rounds(); round++) {
             sensors.play(round);
             market.play(round, ROUND.multipliedBy(round - 1));
-            venue.advanceTo(ROUND.multipliedBy(round));
+            host.advanceTo(ROUND.multipliedBy(round));
             progress.accept(round);
         }
-        Company.allDone(cast.arbiters(), arbiter -> company.client(arbiter).submit(new Attend()));
+        ParticipantKeys.allDone(
+                population.arbiters(), arbiter -> participants.client(arbiter).submit(new Attend()));
         return report(market, sensors, unpaid);
     }
 
@@ -161,38 +167,38 @@ public final class Cloud implements AutoCloseable {
             }
         }
         for (Verdict verdict : verdicts) {
-            findings.add(new Finding(company.name(verdict.accused()), verdict.offence(), roundOf(verdict)));
+            findings.add(new Finding(participants.name(verdict.accused()), verdict.offence(), roundOf(verdict)));
             if (verdict.offence().equals(Verdict.DOUBLE_SPEND) && !provesDoubleSpend(verdict)) {
-                unverified.add(company.name(verdict.accused()));
+                unverified.add(participants.name(verdict.accused()));
             }
         }
         Scorecard score = Scorecard.of(
-                cast,
-                attack.map(act -> replica(cast.tamperedReplica())),
+                population,
+                attack.map(act -> replica(population.tamperedReplica())),
                 findings,
                 market.honestObservations() + sensors.honestObservations());
         CloudView view = new CloudView(
-                venue.group().map(this::correctReplicas).orElse(List.of()),
+                host.group().map(this::correctReplicas).orElse(List.of()),
                 reader().call(new TotalSupply()),
-                venue.audit().get(),
+                host.audit().get(),
                 unverified,
                 unpaid,
                 market.rivalLosses(MoneyAct.BOND));
-        Narrator narrator = new Narrator(cast, company, market, verdicts, view);
+        Narrator narrator = new Narrator(population, participants, market, verdicts, view);
         List<Chapter> story = new ArrayList<>(narrator.chapters(sensors.lastRound()));
         attack.ifPresent(act -> story.add(0, act.chapter()));
         return new CloudReport(
-                venue.group().map(group -> group.guarantees().engine()).orElse(NO_ENGINE),
+                host.group().map(group -> group.guarantees().engine()).orElse(NO_ENGINE),
                 setting(),
                 List.copyOf(story),
                 score,
                 narrator.cases(),
                 view.rivalLosses(),
-                CloudInvariants.check(view, score, cast.isStory()));
+                CloudInvariants.check(view, score, population.isStory()));
     }
 
     static int roundOf(Verdict verdict) {
-        return (int) Venue.sinceStart(verdict.at()).dividedBy(ROUND) + 1;
+        return (int) ServiceHost.sinceStart(verdict.at()).dividedBy(ROUND) + 1;
     }
 
     private boolean provesDoubleSpend(Verdict verdict) {
@@ -208,10 +214,10 @@ public final class Cloud implements AutoCloseable {
     /** Waits until they have all executed equally far, because a correct replica may be slow. */
     private List<ReplicaStatus> correctReplicas(ReplicaGroup group) {
         List<ReplicaStatus> statuses = new ArrayList<>();
-        Venue.await(() -> {
+        ServiceHost.await(() -> {
             statuses.clear();
             group.configurations().newest().voters().stream()
-                    .filter(id -> attack.isEmpty() || id != cast.tamperedReplica())
+                    .filter(id -> attack.isEmpty() || id != population.tamperedReplica())
                     .map(group::status)
                     .forEach(statuses::add);
             return statuses.stream().map(ReplicaStatus::sequence).distinct().count() == 1;
@@ -223,32 +229,32 @@ public final class Cloud implements AutoCloseable {
         String replicas = attack.isPresent() ? "4 replicas and a standby serve" : "4 replicas serve";
         return Chapter.line(
                 "%s %d members, %d of them corrupt: %d buyers, %d sellers, %d sensors, %d arbiters.",
-                venue.group().isPresent() ? replicas : "One thread serves",
-                cast.members().size(),
-                cast.corrupt(),
-                cast.buyers().size(),
-                cast.sellers().size(),
-                cast.sensors().size(),
-                cast.arbiters().size());
+                host.group().isPresent() ? replicas : "One thread serves",
+                population.members().size(),
+                population.corrupt(),
+                population.buyers().size(),
+                population.sellers().size(),
+                population.sensors().size(),
+                population.arbiters().size());
     }
 
     /** A client that can read the cloud until it is closed. */
     public Client reader() {
-        return company.client(Company.AUTHORITY);
+        return participants.client(ParticipantKeys.AUTHORITY);
     }
 
     /** The names of the authority, the members, and the other keys that have acted. */
     public Map<ClientId, String> names() {
-        return company.names();
+        return participants.names();
     }
 
     /** The agreed time at the end of the last round. */
     public Instant end() {
-        return Instant.EPOCH.plus(Venue.epochMicros(ROUND.multipliedBy(cast.rounds())), ChronoUnit.MICROS);
+        return Instant.EPOCH.plus(ServiceHost.epochMicros(ROUND.multipliedBy(population.rounds())), ChronoUnit.MICROS);
     }
 
     @Override
     public void close() {
-        venue.group().ifPresent(ReplicaGroup::close);
+        host.group().ifPresent(ReplicaGroup::close);
     }
 }

@@ -48,10 +48,10 @@ final class MarketAct {
 
     private record Trade(Order order, RequestId request) {}
 
-    private final Cast cast;
-    private final Company company;
-    private final Venue venue;
-    private final Courtroom courtroom;
+    private final Population population;
+    private final ParticipantKeys participants;
+    private final ServiceHost host;
+    private final CourtPrograms courtroom;
     private final List<String> honestBuyers;
     private final List<String> selling;
 
@@ -63,19 +63,19 @@ final class MarketAct {
     private long orders;
     private long honestObservations;
 
-    MarketAct(Cast cast, Company company, Venue venue) {
-        this.cast = cast;
-        this.company = company;
-        this.venue = venue;
-        courtroom = new Courtroom(cast, company);
-        honestBuyers = cast.with(Conduct.HONEST, cast.buyers());
-        selling = new ArrayList<>(cast.sellers());
+    MarketAct(Population population, ParticipantKeys participants, ServiceHost host) {
+        this.population = population;
+        this.participants = participants;
+        this.host = host;
+        courtroom = new CourtPrograms(population, participants);
+        honestBuyers = population.with(Conduct.HONEST, population.buyers());
+        selling = new ArrayList<>(population.sellers());
     }
 
     void open() {
         TypeTerms terms = TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(DISPUTE_WINDOW));
-        company.client(Company.AUTHORITY).call(new DefineType(TYPE, NAME, Optional.empty(), terms));
-        Company.allDone(
+        participants.client(ParticipantKeys.AUTHORITY).call(new DefineType(TYPE, NAME, Optional.empty(), terms));
+        ParticipantKeys.allDone(
                 selling, seller -> market(seller).offer(TYPE, NAME, PRICE, TimeUnit.MICROSECONDS.convert(TIME_FRAME)));
     }
 
@@ -83,29 +83,29 @@ final class MarketAct {
     void play(int round, Duration start) {
         // A denial shows only if the seller serves a later request, so these orders go first.
         List<Trade> unserved = place(selling.stream()
-                .filter(seller -> cast.conduct(seller) == Conduct.DENIER)
-                .map(seller -> order(cast.victim(seller), seller))
+                .filter(seller -> population.conduct(seller) == Conduct.DENIER)
+                .map(seller -> order(population.victim(seller), seller))
                 .toList());
         List<Trade> served = new ArrayList<>();
         for (Trade trade : place(orders(round))) {
             (isDown(trade.order.seller, round) ? unserved : served).add(trade);
-            honestObservations += cast.conduct(trade.order.seller) == Conduct.CHEAT ? 1 : 2;
+            honestObservations += population.conduct(trade.order.seller) == Conduct.CHEAT ? 1 : 2;
         }
-        Company.allDone(
+        ParticipantKeys.allDone(
                 served,
                 trade -> market(trade.order.seller)
-                        .reply(trade.request, PRICE, Squares.goods(trade.order.number, isPoor(trade.order))));
+                        .reply(trade.request, PRICE, SquareNumberGoods.goods(trade.order.number, isPoor(trade.order))));
 
-        venue.advanceTo(start.plus(TIME_FRAME).plusMinutes(1));
+        host.advanceTo(start.plus(TIME_FRAME).plusMinutes(1));
         List<Trade> disputed = new ArrayList<>(unserved);
         served.stream()
-                .filter(trade -> isPoor(trade.order) || cast.conduct(trade.order.buyer) == Conduct.RIVAL)
+                .filter(trade -> isPoor(trade.order) || population.conduct(trade.order.buyer) == Conduct.RIVAL)
                 .forEach(disputed::add);
         List<Long> cases = dispute(disputed);
         courtroom.sit();
-        decisions.addAll(Company.allDone(
-                cases, number -> company.client(Company.AUTHORITY).submit(new LookUpVerdict(number))));
-        venue.advanceTo(start.plus(TIME_FRAME).plus(DISPUTE_WINDOW).plusMinutes(2));
+        decisions.addAll(ParticipantKeys.allDone(
+                cases, number -> participants.client(ParticipantKeys.AUTHORITY).submit(new LookUpVerdict(number))));
+        host.advanceTo(start.plus(TIME_FRAME).plus(DISPUTE_WINDOW).plusMinutes(2));
     }
 
     /** The honest buyers take turns at the sellers, and each rival buys from its victim. */
@@ -114,11 +114,11 @@ final class MarketAct {
         for (String seller : selling) {
             int turn = all.size() + round;
             String buyer = honestBuyers.get(turn % honestBuyers.size());
-            boolean isDenied = cast.conduct(seller) == Conduct.DENIER && buyer.equals(cast.victim(seller));
+            boolean isDenied = population.conduct(seller) == Conduct.DENIER && buyer.equals(population.victim(seller));
             all.add(order(isDenied ? honestBuyers.get((turn + 1) % honestBuyers.size()) : buyer, seller));
         }
         if (round <= RIVAL_TRADES) {
-            cast.with(Conduct.RIVAL).forEach(rival -> all.add(order(rival, cast.victim(rival))));
+            population.with(Conduct.RIVAL).forEach(rival -> all.add(order(rival, population.victim(rival))));
         }
         return all;
     }
@@ -128,20 +128,22 @@ final class MarketAct {
     }
 
     private boolean isDown(String seller, int round) {
-        return cast.conduct(seller) == Conduct.OUTAGE && round >= OUTAGE_FIRST_ROUND && round <= OUTAGE_LAST_ROUND;
+        return population.conduct(seller) == Conduct.OUTAGE
+                && round >= OUTAGE_FIRST_ROUND
+                && round <= OUTAGE_LAST_ROUND;
     }
 
     private boolean isPoor(Order order) {
-        Cast.Rates rates = cast.rates();
-        return cast.happens(
-                cast.conduct(order.seller) == Conduct.CHEAT ? rates.cheating() : rates.defects(),
+        Population.Rates rates = population.rates();
+        return population.happens(
+                population.conduct(order.seller) == Conduct.CHEAT ? rates.cheating() : rates.defects(),
                 "poor goods " + order.number);
     }
 
     /** The market refuses orders to a suspended seller, who then gets no more. */
     private List<Trade> place(List<Order> wanted) {
         fillWallets(wanted);
-        List<Answer<ServiceRequest>> answers = Company.together(wanted, this::send);
+        List<Answer<ServiceRequest>> answers = ParticipantKeys.together(wanted, this::send);
         List<Trade> placed = new ArrayList<>();
         for (int i = 0; i < wanted.size(); i++) {
             Order order = wanted.get(i);
@@ -156,17 +158,21 @@ final class MarketAct {
     }
 
     private boolean isSuspended(String member) {
-        return company.client(member).call(new LookUpMember(company.id(member))).standing() == Standing.SUSPENDED;
+        return participants
+                        .client(member)
+                        .call(new LookUpMember(participants.id(member)))
+                        .standing()
+                == Standing.SUSPENDED;
     }
 
     /** An order needs a coin of exactly the price. The mint pays wages in such coins. */
     private void fillWallets(List<Order> wanted) {
         Multiset<String> needs =
                 HashMultiset.create(wanted.stream().map(Order::buyer).toList());
-        List<String> paid = cast.buyers().stream()
+        List<String> paid = population.buyers().stream()
                 .filter(buyer -> wallets.get(buyer).size() < needs.count(buyer))
                 .toList();
-        List<CoinId> firsts = Company.allDone(paid, buyer -> company.mint(PRICE, COINS_PER_WAGE, buyer));
+        List<CoinId> firsts = ParticipantKeys.allDone(paid, buyer -> participants.mint(PRICE, COINS_PER_WAGE, buyer));
         for (int i = 0; i < paid.size(); i++) {
             for (int coin = 0; coin < COINS_PER_WAGE; coin++) {
                 wallets.put(paid.get(i), new CoinId(firsts.get(i).serial() + coin));
@@ -177,13 +183,13 @@ final class MarketAct {
     private CompletableFuture<Answer<ServiceRequest>> send(Order order) {
         return market(order.buyer)
                 .request(new PurchaseOrder(
-                        new MessageId(0, Venue.epochMicros(Duration.ZERO) / 1_000, order.number),
+                        new MessageId(0, ServiceHost.epochMicros(Duration.ZERO) / 1_000, order.number),
                         TYPE,
-                        Optional.of(company.id(order.seller)),
+                        Optional.of(participants.id(order.seller)),
                         PRICE,
                         List.of(wallets.get(order.buyer).remove(0)),
                         0,
-                        Squares.order(order.number),
+                        SquareNumberGoods.order(order.number),
                         Optional.empty()));
     }
 
@@ -204,7 +210,7 @@ final class MarketAct {
     }
 
     private MarketClient market(String member) {
-        return new MarketClient(company.client(member));
+        return new MarketClient(participants.client(member));
     }
 
     /** The verdicts of all cases so far, oldest first. */
@@ -225,19 +231,19 @@ final class MarketAct {
     /** Each rival's loss, apart from its bond and from the price of the goods that it got. */
     SortedMap<String, Long> rivalLosses(long bond) {
         SortedMap<String, Long> losses = new TreeMap<>();
-        for (String rival : cast.with(Conduct.RIVAL)) {
+        for (String rival : population.with(Conduct.RIVAL)) {
             long prices = decisions.stream()
-                            .filter(verdict -> verdict.victim().equals(Optional.of(company.id(rival))))
+                            .filter(verdict -> verdict.victim().equals(Optional.of(participants.id(rival))))
                             .filter(verdict -> !isTrueClaim(verdict))
                             .count()
                     * PRICE;
-            losses.put(rival, company.minted(rival) - bond - prices - company.balance(rival));
+            losses.put(rival, participants.minted(rival) - bond - prices - participants.balance(rival));
         }
         return losses;
     }
 
     static boolean isTrueClaim(Verdict decision) {
-        return Squares.isClaimTrue(((Verdict.Decision) decision.ground()).matter());
+        return SquareNumberGoods.isClaimTrue(((Verdict.Decision) decision.ground()).matter());
     }
 
     static boolean isWrong(Verdict decision) {

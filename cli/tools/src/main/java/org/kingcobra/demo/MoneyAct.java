@@ -21,58 +21,60 @@ final class MoneyAct {
 
     private static final int SPENDER_COINS = 6;
 
-    private final Cast cast;
-    private final Company company;
-    private final Venue venue;
+    private final Population population;
+    private final ParticipantKeys participants;
+    private final ServiceHost host;
 
-    MoneyAct(Cast cast, Company company, Venue venue) {
-        this.cast = cast;
-        this.company = company;
-        this.venue = venue;
+    MoneyAct(Population population, ParticipantKeys participants, ServiceHost host) {
+        this.population = population;
+        this.participants = participants;
+        this.host = host;
     }
 
     /** Each member can afford as many lost appeals as a rival brings. */
     void join() {
         // A verdict names the double spender's coin, so these serial numbers must be equal in each run.
-        cast.with(Conduct.DOUBLE_SPENDER)
+        population
+                .with(Conduct.DOUBLE_SPENDER)
                 .forEach(spender ->
-                        company.mint(SLIP, SPENDER_COINS, spender).join().orThrow());
+                        participants.mint(SLIP, SPENDER_COINS, spender).join().orThrow());
         long fees = (long) MarketAct.RIVAL_TRADES
-                * (CourtRules.SEATS + cast.arbiters().size());
-        Company.allDone(
-                cast.members().stream()
-                        .filter(member -> cast.conduct(member) != Conduct.DOUBLE_SPENDER)
+                * (CourtRules.SEATS + population.arbiters().size());
+        ParticipantKeys.allDone(
+                population.members().stream()
+                        .filter(member -> population.conduct(member) != Conduct.DOUBLE_SPENDER)
                         .toList(),
-                member -> company.mint(BOND, 2 + (int) (fees / BOND), member));
-        Company.allDone(cast.members(), member -> company.client(member).submit(new Join(member)));
+                member -> participants.mint(BOND, 2 + (int) (fees / BOND), member));
+        ParticipantKeys.allDone(
+                population.members(), member -> participants.client(member).submit(new Join(member)));
     }
 
     /** Plays all double spends, and returns how much each victim lacks afterwards of the value of its slips. */
     SortedMap<String, Long> spendTwice() {
         SortedMap<String, Long> due = new TreeMap<>();
-        List<String> spenders = cast.with(Conduct.DOUBLE_SPENDER);
+        List<String> spenders = population.with(Conduct.DOUBLE_SPENDER);
         for (String spender : spenders) {
-            String victim = cast.victim(spender);
-            due.put(victim, due.computeIfAbsent(victim, company::balance) + SLIP);
+            String victim = population.victim(spender);
+            due.put(victim, due.computeIfAbsent(victim, participants::balance) + SLIP);
             spendTwice(spender, victim);
         }
-        venue.advanceTo(Duration.ofSeconds(1)); // The court pays by a timer.
-        due.replaceAll((victim, balance) -> balance - company.balance(victim));
+        host.advanceTo(Duration.ofSeconds(1)); // The court pays by a timer.
+        due.replaceAll((victim, balance) -> balance - participants.balance(victim));
         return due;
     }
 
     private void spendTwice(String spender, String victim) {
-        MacClient purse = new MacClient(company.client(spender));
+        MacClient purse = new MacClient(participants.client(spender));
         List<MacCoin> coins = purse.coins().join().orThrow();
         PaymentSlip slip = PaymentSlip.sign(
-                company.client(spender).groupId(),
-                company.identity(spender),
+                participants.client(spender).groupId(),
+                participants.identity(spender),
                 0,
-                List.of(new Spend(coins.get(0).id(), coins.get(0).hop(), company.id(victim))),
-                Venue.epochMicros(Duration.ofHours(1)));
+                List.of(new Spend(coins.get(0).id(), coins.get(0).hop(), participants.id(victim))),
+                ServiceHost.epochMicros(Duration.ofHours(1)));
         MacTransaction flight = purse.transaction();
-        coins.forEach(coin -> flight.pay(coin, company.id("second key of " + spender)));
+        coins.forEach(coin -> flight.pay(coin, participants.id("second key of " + spender)));
         flight.submit().join();
-        new MacClient(company.client(victim)).redeem(slip).join().orThrow();
+        new MacClient(participants.client(victim)).redeem(slip).join().orThrow();
     }
 }

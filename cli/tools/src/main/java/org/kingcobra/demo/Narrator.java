@@ -16,18 +16,23 @@ import org.kingcobra.court.Panel;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
 
-/** Tells of the first member of each conduct. The cast gives the deed, and the group's record gives all that followed. */
+/** Tells of the first member of each conduct. The population gives the deed, and the group's record gives all that followed. */
 final class Narrator {
-    private final Cast cast;
-    private final Company company;
+    private final Population population;
+    private final ParticipantKeys participants;
     private final MarketAct market;
     private final List<Verdict> convictions;
     private final List<Verdict> decisions;
     private final CloudView view;
 
-    Narrator(Cast cast, Company company, MarketAct market, List<Verdict> convictions, CloudView view) {
-        this.cast = cast;
-        this.company = company;
+    Narrator(
+            Population population,
+            ParticipantKeys participants,
+            MarketAct market,
+            List<Verdict> convictions,
+            CloudView view) {
+        this.population = population;
+        this.participants = participants;
         this.market = market;
         this.convictions = convictions;
         this.decisions = market.decisions();
@@ -44,17 +49,17 @@ final class Narrator {
                         first(Conduct.EQUIVOCATOR, this::equivocation),
                         first(Conduct.RIVAL, this::rival),
                         first(Conduct.FALSE_VOTER, this::falseVotes),
-                        first(Conduct.OUTAGE, this::outage).filter(chapter -> cast.rounds() > 1))
+                        first(Conduct.OUTAGE, this::outage).filter(chapter -> population.rounds() > 1))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     private Optional<Chapter> first(Conduct conduct, Function<String, Chapter> telling) {
-        return cast.with(conduct).stream().findFirst().map(telling);
+        return population.with(conduct).stream().findFirst().map(telling);
     }
 
     private Chapter doubleSpend(String spender) {
-        String victim = cast.victim(spender);
+        String victim = population.victim(spender);
         return convicted(
                 "A buyer spends a coin twice",
                 spender,
@@ -67,25 +72,26 @@ final class Narrator {
         List<String> deed = new ArrayList<>();
         deed.add(line(
                 "%s delivers wrong goods in %s of its trades, and contests each dispute.",
-                seller, cast.isStory() ? "all" : cast.rates().cheating() / 10 + " %"));
+                seller, population.isStory() ? "all" : population.rates().cheating() / 10 + " %"));
         against(seller, decisions).limit(1).map(Verdict::explanation).forEach(deed::add);
         return convicted("A seller cheats", seller, deed.toArray(String[]::new));
     }
 
     private Chapter denial(String seller) {
-        String buyer = cast.victim(seller);
+        String buyer = population.victim(seller);
         String deed = line(
                 "%s and %s serve everybody but %s, who disputes each expired order.",
-                seller, cast.with(Conduct.DENIER).get(1), buyer);
+                seller, population.with(Conduct.DENIER).get(1), buyer);
         Chapter alarm = convicted("Two sellers collude to deny one buyer", seller, deed);
-        SortedSet<ClientId> ring = CourtReader.obstructions(convictions).get(company.id(buyer));
+        SortedSet<ClientId> ring = CourtReader.obstructions(convictions).get(participants.id(buyer));
         if (ring == null) {
             return alarm;
         }
         List<String> lines = new ArrayList<>(alarm.lines());
         lines.add(line(
                 "The record lists %s together, for the same buyer.",
-                String.join(" and ", ring.stream().map(company::name).sorted().toList())));
+                String.join(
+                        " and ", ring.stream().map(participants::name).sorted().toList())));
         return new Chapter(alarm.title(), lines);
     }
 
@@ -97,7 +103,9 @@ final class Narrator {
         return convicted(
                 "A sensor equivocates",
                 sensor,
-                line("%s signs one reading for %s, and sends another to the group.", sensor, cast.victim(sensor)));
+                line(
+                        "%s signs one reading for %s, and sends another to the group.",
+                        sensor, population.victim(sensor)));
     }
 
     /** The deed, and the verdict with its evidence. */
@@ -106,25 +114,25 @@ final class Narrator {
         lines.add(against(member, convictions)
                 .findFirst()
                 .map(verdict -> line("%s is suspended in round %d. %s", member, Cloud.roundOf(verdict), named(verdict)))
-                .orElseGet(() -> line("%s is not convicted by round %d.", member, cast.rounds())));
+                .orElseGet(() -> line("%s is not convicted by round %d.", member, population.rounds())));
         return new Chapter(title, lines);
     }
 
     private String named(Verdict verdict) {
         String text = verdict.explanation();
         return verdict.victim()
-                .map(victim -> text.replace(victim.toString(), company.name(victim)))
+                .map(victim -> text.replace(victim.toString(), participants.name(victim)))
                 .orElse(text);
     }
 
     private Stream<Verdict> against(String member, List<Verdict> verdicts) {
-        return verdicts.stream().filter(verdict -> verdict.accused().equals(company.id(member)));
+        return verdicts.stream().filter(verdict -> verdict.accused().equals(participants.id(member)));
     }
 
     private Chapter rival(String rival) {
-        String seller = cast.victim(rival);
+        String seller = population.victim(rival);
         List<Verdict> own = decisions.stream()
-                .filter(verdict -> verdict.victim().equals(Optional.of(company.id(rival))))
+                .filter(verdict -> verdict.victim().equals(Optional.of(participants.id(rival))))
                 .toList();
         long won = own.stream()
                 .filter(verdict -> verdict.outcome().orElseThrow().isForClaimant())
@@ -149,7 +157,7 @@ final class Narrator {
 
     private Chapter outage(String seller) {
         MemberRecord record = record(seller);
-        List<String> honest = cast.with(Conduct.HONEST, cast.sellers());
+        List<String> honest = population.with(Conduct.HONEST, population.sellers());
         return Chapter.of(
                 "An outage is no offence",
                 line(
@@ -169,11 +177,11 @@ final class Narrator {
     }
 
     private MemberRecord record(String member) {
-        return company.client(Company.AUTHORITY).call(new LookUpMember(company.id(member)));
+        return participants.client(ParticipantKeys.AUTHORITY).call(new LookUpMember(participants.id(member)));
     }
 
     CloudReport.Cases cases() {
-        List<String> corrupt = cast.with(Conduct.FALSE_VOTER);
+        List<String> corrupt = population.with(Conduct.FALSE_VOTER);
         return new CloudReport.Cases(
                 decisions.size(),
                 (int) decisions.stream()
@@ -188,7 +196,7 @@ final class Narrator {
         return (int) decisions.stream()
                 .flatMap(verdict -> panels(verdict).stream())
                 .flatMap(panel -> panel.ballots().stream())
-                .filter(ballot -> arbiters.contains(company.name(ballot.arbiter())))
+                .filter(ballot -> arbiters.contains(participants.name(ballot.arbiter())))
                 .count();
     }
 

@@ -40,11 +40,11 @@ final class ReplicaAct {
     void play(List<Mount> services) {
         group.crash(tampered);
         group.restart(tampered, withShop(services, /* isTampered= */ true));
-        Venue.await(() -> {
+        ServiceHost.await(() -> {
             group.syncClocks();
             return group.status(tampered).ready();
         });
-        Venue.await(() -> {
+        ServiceHost.await(() -> {
             customer.call(new Inventory.Restock("tea", 1));
             return conviction().flatMap(Conviction::replacedBy).isPresent();
         });

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The comparison of the group's convictions with the cast.
+ * The comparison of the group's convictions with the population.
  *
  * @param offences those with an offender or a conviction
  * @param honestObservations how often a test has observed a member that does not commit the test's offence
@@ -71,13 +71,15 @@ public record Scorecard(List<Row> offences, long honestObservations) {
     }
 
     /** @param tamperedReplica its name, if the demo has tampered with one */
-    static Scorecard of(Cast cast, Optional<String> tamperedReplica, List<Finding> findings, long honestObservations) {
+    static Scorecard of(
+            Population population, Optional<String> tamperedReplica, List<Finding> findings, long honestObservations) {
         List<Row> rows = new ArrayList<>();
         rows.add(row(
                 FALSE_REPLIES, /* isProvable= */ true, tamperedReplica.stream().toList(), findings));
         for (Conduct conduct : Conduct.values()) {
             conduct.offence()
-                    .ifPresent(offence -> rows.add(row(offence, conduct.isProvable(), cast.with(conduct), findings)));
+                    .ifPresent(offence ->
+                            rows.add(row(offence, conduct.isProvable(), population.with(conduct), findings)));
         }
         rows.removeIf(row -> row.offenders() == 0 && row.wronged.isEmpty());
         return new Scorecard(List.copyOf(rows), honestObservations);

@@ -19,8 +19,8 @@ import org.kingcobra.fusion.service.SignedReading;
 final class SensorAct {
     private static final String CHANNEL = "room";
 
-    private final Cast cast;
-    private final Company company;
+    private final Population population;
+    private final ParticipantKeys participants;
     private final SensorField field;
     private final FusionClient owner;
     private final FusionConfig config;
@@ -28,13 +28,13 @@ final class SensorAct {
     private long honestObservations;
 
     /** Creates the channel. */
-    SensorAct(Cast cast, Company company) {
-        this.cast = cast;
-        this.company = company;
-        field = cast.field();
-        owner = fusion(Company.AUTHORITY);
+    SensorAct(Population population, ParticipantKeys participants) {
+        this.population = population;
+        this.participants = participants;
+        field = population.field();
+        owner = fusion(ParticipantKeys.AUTHORITY);
         List<Sensor> sensors = IntStream.range(0, field.sensors().size())
-                .mapToObj(i -> new Sensor(company.id(field.sensors().get(i)), "sensor-" + i))
+                .mapToObj(i -> new Sensor(participants.id(field.sensors().get(i)), "sensor-" + i))
                 .toList();
         ChannelRules rules = new ChannelRules(
                 field.unit(), sensors, field.tau(), field.limits(), Estimator.BI_MIDPOINT, CloseRule.BY_OWNER, 1);
@@ -48,28 +48,28 @@ final class SensorAct {
         List<String> measuring = field.sensors().stream()
                 .filter(sensor -> truth(sensor, round).isPresent())
                 .toList();
-        Company.allDone(
+        ParticipantKeys.allDone(
                 measuring,
                 sensor -> fusion(sensor)
-                        .submit(config, List.of(reading(sensor, round, cast.conduct(sensor) == Conduct.BIASED))));
+                        .submit(config, List.of(reading(sensor, round, population.conduct(sensor) == Conduct.BIASED))));
         honestObservations +=
-                measuring.size() - cast.with(Conduct.BIASED, measuring).size();
+                measuring.size() - population.with(Conduct.BIASED, measuring).size();
         owner.close(CHANNEL, List.of((long) round))
                 .join()
                 .orThrow()
                 .forEach(answer -> answer.round().ifPresent(closed -> lastRound = describe(round, closed.result())));
         if (round == 1) {
-            cast.with(Conduct.EQUIVOCATOR).forEach(this::equivocate);
+            population.with(Conduct.EQUIVOCATOR).forEach(this::equivocate);
         }
     }
 
     /** The buyer shows the group each reading that it gets, as a careful receiver does. */
     private void equivocate(String sensor) {
-        String buyer = cast.victim(sensor);
+        String buyer = population.victim(sensor);
         SignedReading told = SignedReading.of(
-                company.identity(sensor),
-                company.client(sensor).groupId(),
-                company.id(buyer),
+                participants.identity(sensor),
+                participants.client(sensor).groupId(),
+                participants.id(buyer),
                 config,
                 reading(sensor, 1, /* isTooHigh= */ true));
         fusion(buyer).show(told).join().orThrow();
@@ -86,7 +86,7 @@ final class SensorAct {
     }
 
     private FusionClient fusion(String name) {
-        return new FusionClient(company.client(name));
+        return new FusionClient(participants.client(name));
     }
 
     private String describe(int round, FusionResult result) {

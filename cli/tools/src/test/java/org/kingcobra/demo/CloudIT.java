@@ -23,8 +23,8 @@ class CloudIT {
     /** A group orders concurrent commands as it likes. One thread orders them in one way, so this also shows determinism. */
     @Test
     void theStoryCatchesEachOffenderAndEndsAsItDoesInOneThread() {
-        Cast cast = Cast.story(3, Optional.empty());
-        CloudReport onGroup = played(Cloud.onGroup(cast, Optional.empty()), "--seed 3");
+        Population population = Population.story(3, Optional.empty());
+        CloudReport onGroup = played(Cloud.onGroup(population, Optional.empty()), "--seed 3");
         assertEquals(
                 List.of("false replies 1", "double spend 1", "poor goods 1", "denial 2", "false readings 1"),
                 onGroup.score().offences().stream()
@@ -32,7 +32,7 @@ class CloudIT {
                         .toList());
         assertTrue(onGroup.story().get(0).lines().get(1).endsWith("The standby replica-4 takes over."));
 
-        CloudReport local = played(Cloud.inThisThread(cast), "--seed 3 --local");
+        CloudReport local = played(Cloud.inThisThread(population), "--seed 3 --local");
         assertEquals(local.story(), onGroup.story().subList(1, onGroup.story().size()));
         assertEquals(local.cases(), onGroup.cases());
     }
@@ -42,21 +42,22 @@ class CloudIT {
         assertEquals(
                 10,
                 LongStream.rangeClosed(1, 10)
-                        .mapToObj(seed -> Cast.story(seed, Optional.empty()).conducts())
+                        .mapToObj(
+                                seed -> Population.story(seed, Optional.empty()).conducts())
                         .distinct()
                         .count());
     }
 
     @Test
     void aQuarterOfTheMembersAndOfTheRollIsCorrupt() {
-        Cast cast = Cast.atScale(1, 257, 250, 75);
+        Population population = Population.atScale(1, 257, 250, 75);
         assertEquals(
                 List.of(257, 64, 64, 16),
                 List.of(
-                        cast.members().size(),
-                        cast.corrupt(),
-                        cast.arbiters().size(),
-                        cast.with(Conduct.FALSE_VOTER).size()));
+                        population.members().size(),
+                        population.corrupt(),
+                        population.arbiters().size(),
+                        population.with(Conduct.FALSE_VOTER).size()));
     }
 
     @Test
@@ -91,7 +92,7 @@ class CloudIT {
 
     private static CloudReport atScale(long seed, int members) {
         return played(
-                Cloud.inThisThread(Cast.atScale(seed, members, 250, 75)),
+                Cloud.inThisThread(Population.atScale(seed, members, 250, 75)),
                 "--seed " + seed + " --members " + members + " --local");
     }
 }

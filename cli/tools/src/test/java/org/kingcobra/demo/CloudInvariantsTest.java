@@ -18,7 +18,7 @@ import org.kingcobra.mac.Supply;
 
 /** Breaks each invariant once, by hand, and sees it named. */
 class CloudInvariantsTest {
-    private static final Cast CAST = Cast.story(1, Optional.empty());
+    private static final Population CAST = Population.story(1, Optional.empty());
     private static final Digest OTHER = Digest.of(new byte[1]);
     private static final String HONEST = CAST.with(Conduct.HONEST).get(0);
 

@@ -14,9 +14,9 @@ import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.MeasuredField;
 import org.kingcobra.cli.fuse.ReadingOptions;
-import org.kingcobra.demo.Cast;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
+import org.kingcobra.demo.Population;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -102,13 +102,13 @@ public final class DemoCommand implements Callable<Integer> {
         long startNanos = System.nanoTime();
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         MeasuredField measured = measured(progress);
-        Cast cast = isAtScale ? castAtScale() : Cast.story(seed, measured.field());
-        try (Cloud cloud = local ? Cloud.inThisThread(cast) : Cloud.onGroup(cast, wantedEngine)) {
-            CloudReport report = cloud.play(round -> progress.bar("round", round, cast.rounds()));
+        Population population = isAtScale ? castAtScale() : Population.story(seed, measured.field());
+        try (Cloud cloud = local ? Cloud.inThisThread(population) : Cloud.onGroup(population, wantedEngine)) {
+            CloudReport report = cloud.play(round -> progress.bar("round", round, population.rounds()));
             if (html != null) {
-                OutputFile.write(html, DemoPage.of(cast, cloud, report));
+                OutputFile.write(html, DemoPage.of(population, cloud, report));
             }
-            spec.commandLine().getOut().print(json ? DemoJson.of(cast, report) : DemoText.of(cast, report));
+            spec.commandLine().getOut().print(json ? DemoJson.of(population, report) : DemoText.of(population, report));
             spec.commandLine().getOut().flush();
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             spec.commandLine().getErr().println("kingcobra: played in " + millis + " ms");
@@ -124,19 +124,19 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private Cast castAtScale() throws UsageException {
+    private Population castAtScale() throws UsageException {
         int size = Objects.requireNonNullElse(members, USUAL_MEMBERS);
         double share = Objects.requireNonNullElse(corrupt, USUAL_CORRUPT);
         int length = Objects.requireNonNullElse(rounds, USUAL_ROUNDS);
         expect(
-                size >= Cast.MEMBERS_MIN && size <= Cast.MEMBERS_MAX,
-                "expected --members of " + Cast.MEMBERS_MIN + " to " + Cast.MEMBERS_MAX + ", got " + size);
+                size >= Population.MEMBERS_MIN && size <= Population.MEMBERS_MAX,
+                "expected --members of " + Population.MEMBERS_MIN + " to " + Population.MEMBERS_MAX + ", got " + size);
         long permille = Math.round(1_000 * share);
         expect(
-                share >= 0 && permille <= Cast.CORRUPT_PERMILLE_MAX,
+                share >= 0 && permille <= Population.CORRUPT_PERMILLE_MAX,
                 "expected --corrupt of 0 to 0.333, because fusion tolerates less than a third; got " + share);
         expect(length >= 1 && length <= ROUNDS_MAX, "expected --rounds of 1 to " + ROUNDS_MAX + ", got " + length);
-        return Cast.atScale(seed, size, (int) permille, length);
+        return Population.atScale(seed, size, (int) permille, length);
     }
 
     private MeasuredField measured(ProgressPrinter progress) throws UsageException {

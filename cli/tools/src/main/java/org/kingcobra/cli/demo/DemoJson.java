@@ -7,10 +7,10 @@ import java.io.StringWriter;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
-import org.kingcobra.demo.Cast;
 import org.kingcobra.demo.Chapter;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.InvariantCheck;
+import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
 
 /** The demo's report for programs (docs/cli.md). */
@@ -24,25 +24,25 @@ final class DemoJson {
         this.json = json;
     }
 
-    static String of(Cast cast, CloudReport report) {
+    static String of(Population population, CloudReport report) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            new DemoJson(json).write(cast, report);
+            new DemoJson(json).write(population, report);
         } catch (IOException e) {
             throw new AssertionError("a string writer does no input or output", e);
         }
         return text + "\n";
     }
 
-    private void write(Cast cast, CloudReport report) throws IOException {
+    private void write(Population population, CloudReport report) throws IOException {
         json.writeStartObject();
         json.writeStringField("schema", SCHEMA);
         json.writeNumberField("version", SCHEMA_VERSION);
-        json.writeNumberField("seed", cast.seed());
+        json.writeNumberField("seed", population.seed());
         json.writeStringField("engine", report.engine());
-        json.writeNumberField("members", cast.members().size());
-        json.writeNumberField("corrupt", cast.corrupt());
-        json.writeNumberField("rounds", cast.rounds());
+        json.writeNumberField("members", population.members().size());
+        json.writeNumberField("corrupt", population.corrupt());
+        json.writeNumberField("rounds", population.rounds());
         json.writeNumberField("falseProofs", report.score().falseProofs());
         json.writeNumberField("falseAlarms", report.score().falseAlarms());
         json.writeNumberField("falseAlarmBound", report.score().falseAlarmBound());

@@ -4,24 +4,24 @@ import java.util.List;
 import org.kingcobra.console.ConsolePage;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.Html;
-import org.kingcobra.demo.Cast;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
+import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
 
-/** The console's page of a cloud, with one section that no console can have: the comparison with the cast. */
+/** The console's page of a cloud, with one section that no console can have: the comparison with the population. */
 final class DemoPage {
     private static final List<String> COLUMNS =
             List.of("Offence", "Ground", "Offenders", "Caught", "Precision", "Recall", "Delay in rounds");
 
     private DemoPage() {}
 
-    static String of(Cast cast, Cloud cloud, CloudReport report) {
+    static String of(Population population, Cloud cloud, CloudReport report) {
         ConsolePage.Section detection = new ConsolePage.Section(
                 "detection",
                 "Detection",
-                report.setting() + " The table compares the group's convictions with the cast of seed " + cast.seed()
-                        + ". " + DemoText.errors(cast, report.score()),
+                report.setting() + " The table compares the group's convictions with the cast of seed "
+                        + population.seed() + ". " + DemoText.errors(population, report.score()),
                 Html.table(
                         COLUMNS,
                         report.score().offences().stream().map(DemoPage::cells).toList()));

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import org.kingcobra.cli.SafeText;
-import org.kingcobra.demo.Cast;
 import org.kingcobra.demo.Chapter;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.InvariantCheck;
+import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
 
 /** The demo's report for people. A file of readings names its sensors and rounds, so each line is escaped. */
@@ -20,8 +20,8 @@ final class DemoText {
 
     private DemoText() {}
 
-    static String of(Cast cast, CloudReport report) {
-        List<String> lines = new ArrayList<>(List.of("seed " + cast.seed(), "engine " + report.engine()));
+    static String of(Population population, CloudReport report) {
+        List<String> lines = new ArrayList<>(List.of("seed " + population.seed(), "engine " + report.engine()));
         lines.addAll(wrapped("", report.setting()));
         int number = 0;
         for (Chapter chapter : report.story()) {
@@ -41,7 +41,7 @@ final class DemoText {
                 "recall",
                 "delay in rounds"));
         report.score().offences().forEach(row -> lines.add(row(row)));
-        lines.add(errors(cast, report.score()));
+        lines.add(errors(population, report.score()));
         lines.add("");
         for (InvariantCheck check : report.invariants()) {
             lines.add(check.failure()
@@ -81,11 +81,11 @@ final class DemoText {
         return median == longest ? Integer.toString(median) : "median " + median + ", longest " + longest;
     }
 
-    static String errors(Cast cast, Scorecard score) {
+    static String errors(Population population, Scorecard score) {
         return String.format(
                 Locale.ROOT,
                 "After round %d: %d false proofs, and %d false alarms in %,d honest observations (bound: %.5f).",
-                cast.rounds(),
+                population.rounds(),
                 score.falseProofs(),
                 score.falseAlarms(),
                 score.honestObservations(),

@@ -96,7 +96,7 @@ public final class FuseCommand implements Callable<Integer> {
         try (Table table = options.open(input, new ProgressPrinter(err))) {
             ReadingsFile file = new ReadingsFile(table, options.wanted());
             say("read as: " + file.description());
-            FileSurvey survey = FileSurvey.of(file, err::println);
+            FileProfile survey = FileProfile.of(file, err::println);
             if (!survey.silent().isEmpty()) {
                 say("no readings of " + Table.quoted(survey.silent())
                         + ", which counts as silent in every round; --where leaves it out");
@@ -112,7 +112,7 @@ public final class FuseCommand implements Callable<Integer> {
         spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
     }
 
-    private FusionParameters parameters(FileSurvey survey, int faulty) throws UsageException {
+    private FusionParameters parameters(FileProfile survey, int faulty) throws UsageException {
         int sensors = survey.sensors().size();
         if (FusionParameters.check(sensors, faulty) != FusionParameters.Status.LEGAL) {
             throw new UsageException(
@@ -121,7 +121,7 @@ public final class FuseCommand implements Callable<Integer> {
         return new FusionParameters(sensors, faulty);
     }
 
-    private int fuse(ReadingsFile file, FileSurvey survey, FusionParameters parameters, Optional<String> wantedEngine)
+    private int fuse(ReadingsFile file, FileProfile survey, FusionParameters parameters, Optional<String> wantedEngine)
             throws UsageException {
         UnitScale scale = survey.scale(parameters.tau());
         FuseAdvice advice = new FuseAdvice(parameters, scale, file.halfWidth());
@@ -145,7 +145,7 @@ public final class FuseCommand implements Callable<Integer> {
         }
         String together = options.rules().isByInterval()
                 ? ": take longer ones, or add --hold 1h if the file holds only changes"
-                : new FuseTrial(file, survey, parameters, options.rules(), roster)
+                : new DryRun(file, survey, parameters, options.rules(), roster)
                         .interval(advice)
                         .map(length -> "; they report at times of their own: add --every " + length)
                         .orElse("");
@@ -155,11 +155,11 @@ public final class FuseCommand implements Callable<Integer> {
     }
 
     /** What is missing, and options that fit the file. */
-    private String missingOptions(ReadingsFile file, FileSurvey survey) throws UsageException {
+    private String missingOptions(ReadingsFile file, FileProfile survey) throws UsageException {
         int sensors = survey.sensors().size();
         int usual = sensors > 3 ? (sensors - 1) / 3 : (sensors - 1) / 2;
         FusionParameters parameters = parameters(survey, tau == null ? usual : tau);
-        FuseTrial trial = new FuseTrial(file, survey, parameters, options.rules(), roster);
+        DryRun trial = new DryRun(file, survey, parameters, options.rules(), roster);
         List<String> missing = new ArrayList<>();
         List<String> fitting = new ArrayList<>();
         if (tau == null) {

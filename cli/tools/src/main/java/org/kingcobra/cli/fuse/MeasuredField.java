@@ -31,7 +31,7 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
             if (file.lacksHalfWidth()) {
                 throw new UsageException("expected --half-width for a file with values");
             }
-            FileSurvey survey = FileSurvey.of(file, report);
+            FileProfile survey = FileProfile.of(file, report);
             List<RoundReadings> first = new ArrayList<>();
             new RoundReader(file, survey, options.rules(), 0, UnitScale.MICROS).forEach(round -> {
                 if (first.size() < SensorField.ROUNDS) {

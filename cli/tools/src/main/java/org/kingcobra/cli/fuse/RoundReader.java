@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.cli.fuse.FileSurvey.Order;
+import org.kingcobra.cli.fuse.FileProfile.Order;
 import org.kingcobra.cli.fuse.ReadingsFile.Label;
 import org.kingcobra.cli.fuse.RoundBuffer.Repeated;
 import org.kingcobra.cli.table.TimeText;
@@ -56,13 +56,13 @@ final class RoundReader {
     }
 
     private final ReadingsFile file;
-    private final FileSurvey survey;
+    private final FileProfile survey;
     private final Rules rules;
     private final int tau;
     private final UnitScale scale;
     private final Map<String, Integer> sensors = new HashMap<>();
 
-    RoundReader(ReadingsFile file, FileSurvey survey, Rules rules, int tau, UnitScale scale) {
+    RoundReader(ReadingsFile file, FileProfile survey, Rules rules, int tau, UnitScale scale) {
         this.file = file;
         this.survey = survey;
         this.rules = rules;

@@ -6,8 +6,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /** Threads that do the same for a while; they inherit the thread group of the caller. */
-final class Crew {
-    private Crew() {}
+final class LoadThreads {
+    private LoadThreads() {}
 
     /** One member's work. */
     @FunctionalInterface
@@ -29,7 +29,7 @@ final class Crew {
             thread.setDaemon(true);
             thread.start();
         }
-        tasks.forEach(Crew::await);
+        tasks.forEach(LoadThreads::await);
     }
 
     private static void await(FutureTask<Void> task) {

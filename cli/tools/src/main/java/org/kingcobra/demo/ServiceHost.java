@@ -27,7 +27,7 @@ import org.kingcobra.mac.Ledger;
  * @param clock sets the agreed time
  * @param audit lists all that is wrong in the ledger's books
  */
-record Venue(
+record ServiceHost(
         Optional<ReplicaGroup> group,
         Function<Identity, Client> clients,
         LongConsumer clock,
@@ -40,10 +40,10 @@ record Venue(
 
     private static final int PAUSE_MILLIS = 20;
 
-    static Venue onGroup(GroupOptions options, Mount... mounts) {
+    static ServiceHost onGroup(GroupOptions options, Mount... mounts) {
         AtomicLong micros = new AtomicLong(START_MICROS);
-        ReplicaGroup group = Replicas.embedded(Cast.REPLICAS, options.withManualClock(micros::get), mounts);
-        return new Venue(
+        ReplicaGroup group = Replicas.embedded(Population.REPLICAS, options.withManualClock(micros::get), mounts);
+        return new ServiceHost(
                 Optional.of(group),
                 group::client,
                 now -> {
@@ -53,10 +53,10 @@ record Venue(
                 () -> group.inspect(0, Ledger.class, Ledger::audit));
     }
 
-    static Venue inThisThread(Mount... mounts) {
+    static ServiceHost inThisThread(Mount... mounts) {
         ServiceHarness harness = ServiceHarness.with(mounts);
         harness.advanceTo(START_MICROS);
-        return new Venue(
+        return new ServiceHost(
                 Optional.empty(),
                 harness::client,
                 harness::advanceTo,

@@ -17,7 +17,7 @@ import org.kingcobra.request.MarketCommands.EnqueuedItem;
 import org.kingcobra.request.MarketStatus;
 
 /** The one queue: its items in order, and which are claimed by whom until when. */
-final class QueueBook {
+final class QueueModel {
     private record Lease(ClientId claimant, long untilMicros) {}
 
     private final List<String> wrong;
@@ -25,7 +25,7 @@ final class QueueBook {
     private final TreeMap<Long, Lease> leases = new TreeMap<>();
 
     /** @param wrong is told of answers that are not as they must be */
-    QueueBook(List<String> wrong) {
+    QueueModel(List<String> wrong) {
         this.wrong = wrong;
     }
 
@@ -51,8 +51,8 @@ final class QueueBook {
         int items = ready.size() + leases.size();
         if (reply.isDone()) {
             ready.add(reply.orThrow().number());
-        } else if (reply.is(MarketStatus.QUEUE_FULL) && items < Sharing.CAPACITY) {
-            wrong.add("a queue is full with " + items + " items of " + Sharing.CAPACITY);
+        } else if (reply.is(MarketStatus.QUEUE_FULL) && items < QueueActivity.CAPACITY) {
+            wrong.add("a queue is full with " + items + " items of " + QueueActivity.CAPACITY);
         }
     }
 

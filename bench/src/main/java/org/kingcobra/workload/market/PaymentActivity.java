@@ -14,7 +14,7 @@ import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 
 /** Payments, and escrows that are released, refunded or run out. */
-final class Paying implements Activity {
+final class PaymentActivity implements Activity {
     /** The only denomination, so that any coin pays for anything. */
     static final long VALUE = 1;
 
@@ -29,7 +29,7 @@ final class Paying implements Activity {
     private final ArrayDeque<EscrowId> held = new ArrayDeque<>();
     private boolean isLooking;
 
-    Paying(Place place, Client client, RandomStream random) {
+    PaymentActivity(Place place, Client client, RandomStream random) {
         this.place = place;
         this.random = random;
         this.purse = new MacClient(client);

@@ -27,7 +27,7 @@ import org.kingcobra.workload.market.Participant.Place;
  * Offers and requests. Most are answered, and the others are declined or expire. If the goods have a dispute window, buyers
  * dispute poor goods and expiries. They accept good ones, or let the window end.
  */
-final class Trading implements Activity {
+final class TradeActivity implements Activity {
     static final ByteString GOOD = ByteString.copyFromUtf8("good");
 
     /** With so few honest defects, three bad trades in a row raise an alarm. A short run then reaches one. */
@@ -44,14 +44,15 @@ final class Trading implements Activity {
     private final RandomStream random;
     private final Client client;
     private final MarketClient market;
-    private final Optional<Judging> court;
-    private final Paying paying;
+    private final Optional<CourtActivity> court;
+    private final PaymentActivity paying;
     private final MessageIds ids;
     private final ArrayDeque<ServiceRequest> orders = new ArrayDeque<>();
     private final ArrayDeque<RequestId> bought = new ArrayDeque<>();
 
     /** @param court present if the goods have a dispute window */
-    Trading(Place place, Client client, RandomStream random, Paying paying, Optional<Judging> court) {
+    TradeActivity(
+            Place place, Client client, RandomStream random, PaymentActivity paying, Optional<CourtActivity> court) {
         this.client = client;
         this.court = court;
         this.place = place;
@@ -84,7 +85,7 @@ final class Trading implements Activity {
         long timeFrame = micros(1 + random.below(READINGS_MAX));
         place.once(
                 "offer",
-                () -> market.offer(TYPE, "seller-" + place.me(), Paying.VALUE, timeFrame)
+                () -> market.offer(TYPE, "seller-" + place.me(), PaymentActivity.VALUE, timeFrame)
                         .thenApply(Answer::isDone));
         if (!orders.isEmpty()) {
             deliver();
@@ -105,7 +106,7 @@ final class Trading implements Activity {
                 ids.next(),
                 TYPE,
                 random.below(4) > 0 ? Optional.of(seller()) : Optional.empty(),
-                Paying.VALUE,
+                PaymentActivity.VALUE,
                 List.of(coin.id()),
                 0,
                 ByteString.EMPTY,
@@ -129,7 +130,7 @@ final class Trading implements Activity {
         place.expect(
                 random.below(8) == 0
                         ? market.decline(order.id(), "sold out")
-                        : market.reply(order.id(), Paying.VALUE, isPoor ? POOR : GOOD));
+                        : market.reply(order.id(), PaymentActivity.VALUE, isPoor ? POOR : GOOD));
     }
 
     private void lookUp(RequestId request) {

@@ -10,7 +10,7 @@ import org.kingcobra.bench.measure.BenchRow.PeerRatio;
  * Entrants under one kind of load. They take turns window by window, in a turning order, so that other load on the machine
  * meets all of them; the last entrant is compared to each of the others, round by round.
  */
-public final class Contest {
+public final class InterleavedRuns {
     private final List<Entrant> entrants;
 
     /** Who takes part. */
@@ -25,11 +25,11 @@ public final class Contest {
         }
     }
 
-    public Contest(List<Entrant> entrants) {
+    public InterleavedRuns(List<Entrant> entrants) {
         this.entrants = List.copyOf(entrants);
     }
 
-    public List<BenchRow> run(Pace pace, Consumer<String> progress) {
+    public List<BenchRow> run(WindowPlan pace, Consumer<String> progress) {
         List<List<Window>> windows = new ArrayList<>();
         for (Entrant entrant : entrants) {
             progress.accept("warming up " + entrant.name());

@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import org.kingcobra.sim.workload.Setting;
 
 /** What clocks show: they begin in 2026 and run so fast in some groups that hours or days pass from one reading to the next. */
-final class Calendar {
+final class MarketClock {
     private static final long BEGINS_MICROS = 1_767_225_600_000_000L;
     private static final ImmutableList<Long> RATES = ImmutableList.of(1L, 600L, 86_400L);
 
@@ -13,7 +13,7 @@ final class Calendar {
     private final Setting setting;
     private final long rate;
 
-    Calendar(Setting setting) {
+    MarketClock(Setting setting) {
         this.setting = setting;
         byte drawn = setting.genesis().groupId().bytes().byteAt(0);
         this.rate = RATES.get(Math.floorMod(drawn, RATES.size()));

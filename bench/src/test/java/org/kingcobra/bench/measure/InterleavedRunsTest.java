@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
-import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
 
-class ContestTest {
-    private static final Pace PACE = new Pace(2, 1, 0);
+class InterleavedRunsTest {
+    private static final WindowPlan PACE = new WindowPlan(2, 1, 0);
 
     private final List<String> turns = new ArrayList<>();
 
@@ -23,13 +23,13 @@ class ContestTest {
 
     @Test
     void entrantsTakeTurnsAndNobodyIsAlwaysFirst() {
-        new Contest(List.of(entrant("a", 1), entrant("b", 1), entrant("c", 1))).run(PACE, text -> {});
+        new InterleavedRuns(List.of(entrant("a", 1), entrant("b", 1), entrant("c", 1))).run(PACE, text -> {});
         assertEquals(List.of("a", "b", "c", "b", "c", "a"), turns);
     }
 
     @Test
     void theWarmUpIsNotCounted() {
-        List<BenchRow> rows = new Contest(List.of(entrant("a", 1))).run(new Pace(2, 1, 1), text -> {});
+        List<BenchRow> rows = new InterleavedRuns(List.of(entrant("a", 1))).run(new WindowPlan(2, 1, 1), text -> {});
         assertEquals(3, turns.size());
         assertEquals(2, rows.get(0).windows().size());
     }
@@ -37,7 +37,7 @@ class ContestTest {
     @Test
     void theLastEntrantIsComparedToEachOfTheOthers() {
         List<BenchRow> rows =
-                new Contest(List.of(entrant("a", 2), entrant("b", 4), entrant("c", 8))).run(PACE, text -> {});
+                new InterleavedRuns(List.of(entrant("a", 2), entrant("b", 4), entrant("c", 8))).run(PACE, text -> {});
         assertEquals(List.of(), rows.get(0).ratios());
         assertEquals(List.of(), rows.get(1).ratios());
         assertEquals(
@@ -50,8 +50,8 @@ class ContestTest {
         Entrant silent = new Entrant("mute", "title", "operations", nanos -> {
             throw new LoadFailedException("no answer");
         });
-        LoadFailedException failure =
-                assertThrows(LoadFailedException.class, () -> new Contest(List.of(silent)).run(PACE, text -> {}));
+        LoadFailedException failure = assertThrows(
+                LoadFailedException.class, () -> new InterleavedRuns(List.of(silent)).run(PACE, text -> {}));
         assertEquals("mute: no answer", failure.getMessage());
     }
 }

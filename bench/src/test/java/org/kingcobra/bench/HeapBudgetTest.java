@@ -3,16 +3,16 @@ package org.kingcobra.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bench.measure.Pace;
+import org.kingcobra.bench.measure.WindowPlan;
 
-class HeapRoomTest {
-    private static final Pace MINUTE = new Pace(6, 10_000, 10_000);
-    private static final HeapRoom SIX_GIGABYTES = new HeapRoom(6_000_000_000L, 4);
-    private static final HeapRoom ONE_GIGABYTE = new HeapRoom(1_000_000_000L, 4);
+class HeapBudgetTest {
+    private static final WindowPlan MINUTE = new WindowPlan(6, 10_000, 10_000);
+    private static final HeapBudget SIX_GIGABYTES = new HeapBudget(6_000_000_000L, 4);
+    private static final HeapBudget ONE_GIGABYTE = new HeapBudget(1_000_000_000L, 4);
 
     @Test
     void aLargeHeapTakesAllThatIsWanted() {
-        HeapRoom large = new HeapRoom(12_000_000_000L, 4);
+        HeapBudget large = new HeapBudget(12_000_000_000L, 4);
         assertEquals(10_000_000, large.coins(10_000_000));
         assertEquals(6, large.windows(10_000_000, 400_000, MINUTE));
     }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.Contest;
-import org.kingcobra.bench.measure.Pace;
+import org.kingcobra.bench.measure.InterleavedRuns;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.peer.BareGroup;
 import org.kingcobra.bench.peer.BundledClients;
 import org.kingcobra.bench.peer.Injector;
@@ -20,7 +20,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
 /** The parts that the sections share: the measured group, and a bare group of the artifact that starts on first use. */
-final class Stage implements AutoCloseable {
+final class BenchRun implements AutoCloseable {
     static final int REPLICAS = 4;
 
     /** The most clients of the peer's that any section uses. */
@@ -45,7 +45,7 @@ final class Stage implements AutoCloseable {
     }
 
     /** The summary gets the three sentences as soon as they are known. */
-    Stage(Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
+    BenchRun(Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
         this.engine = engine;
         this.only = only;
         this.scale = scale;
@@ -80,14 +80,14 @@ final class Stage implements AutoCloseable {
     }
 
     /** Ours comes last. */
-    List<BenchRow> contest(Contest.Entrant... entrants) {
+    List<BenchRow> contest(InterleavedRuns.Entrant... entrants) {
         return contest(scale.pace(), entrants);
     }
 
-    List<BenchRow> contest(Pace pace, Contest.Entrant... entrants) {
-        List<Contest.Entrant> all = new ArrayList<>(List.of(entrants));
+    List<BenchRow> contest(WindowPlan pace, InterleavedRuns.Entrant... entrants) {
+        List<InterleavedRuns.Entrant> all = new ArrayList<>(List.of(entrants));
         all.removeIf(entrant -> !wants(entrant.name()));
-        return new Contest(all).run(pace, progress);
+        return new InterleavedRuns(all).run(pace, progress);
     }
 
     boolean wants(String row) {

@@ -50,7 +50,7 @@ import org.kingcobra.workload.market.ActivityCounts.Kind;
  * The court's promises, by the ordered commands, their answers and the court's events. It knows each trade that can be
  * disputed, each sentence and each open case. {@link #takeWrong} lists the promises that were broken.
  */
-final class CourtBook {
+final class CourtModel {
     /** A broken promise, with the invariant that it belongs to. */
     record Wrong(String invariant, String what) {}
 
@@ -72,7 +72,7 @@ final class CourtBook {
 
     private record OpenedSeal(long caseNumber, Vote vote, Digest seal) {}
 
-    private static final Cusum TEST = Cusum.of(Rational.perMille(Trading.DEFECT_PERMILLE), Rational.of(1, 4), 20);
+    private static final Cusum TEST = Cusum.of(Rational.perMille(TradeActivity.DEFECT_PERMILLE), Rational.of(1, 4), 20);
 
     private static final ImmutableList<Class<?>> FORBIDDEN_TO_THE_SUSPENDED =
             ImmutableList.of(RegisterOffer.class, ReplyToRequest.class, SealVote.class, RevealVote.class, Cite.class);
@@ -93,7 +93,7 @@ final class CourtBook {
     private final Set<OpenedSeal> openedSeals = new HashSet<>(); // never iterated
     private long newestRequest;
 
-    CourtBook(ActivityCounts tally) {
+    CourtModel(ActivityCounts tally) {
         this.tally = tally;
     }
 

@@ -10,8 +10,8 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 
 /** Runs what calls the artifact's clients on threads of its own: on these, what the artifact prints does not show. */
-public final class Quietly {
-    private Quietly() {}
+public final class SilentRunner {
+    private SilentRunner() {}
 
     public static <T> T call(Supplier<T> work) {
         FutureTask<T> task = new FutureTask<>(work::get);

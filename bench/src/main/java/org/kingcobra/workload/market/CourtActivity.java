@@ -24,7 +24,7 @@ import org.kingcobra.workload.market.Participant.Place;
  * A member of the court. It runs the shipped {@link Arbiter} and {@link Litigant} when it hears that its turn is due, and
  * sometimes in case that event was lost. A corrupt arbiter votes wrongly, and tries to reveal a vote that it has not sealed.
  */
-final class Judging implements Activity {
+final class CourtActivity implements Activity {
     private static final int ONE_IN_POLLS = 8;
     private static final int ONE_IN_CITATIONS = 16;
 
@@ -36,7 +36,7 @@ final class Judging implements Activity {
     private boolean isDue;
     private boolean isStepping;
 
-    Judging(Place place, Client client, RandomStream random) {
+    CourtActivity(Place place, Client client, RandomStream random) {
         this.place = place;
         this.client = client;
         this.random = random;
@@ -59,7 +59,7 @@ final class Judging implements Activity {
     }
 
     private static boolean isPoor(Matter matter) {
-        return !matter.reply().equals(Optional.of(Trading.GOOD));
+        return !matter.reply().equals(Optional.of(TradeActivity.GOOD));
     }
 
     private Vote judge(Matter matter) {

@@ -21,7 +21,7 @@ import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionStatus;
 
 /** How many readings count in each round, by the rules under which they were signed. */
-final class RoundBook {
+final class RoundModel {
     private record Place(long epoch, long round) {}
 
     private final Map<Digest, Long> epochs = new HashMap<>(); // never iterated
@@ -61,8 +61,8 @@ final class RoundBook {
             return Optional.of(closed + " is made of " + present.getAsInt() + " readings, and " + signed
                     + " were signed under its rules");
         }
-        boolean isTrue =
-                !(closed.result() instanceof Fused fused) || fused.bounds().contains(Measuring.truth(closed.round()));
+        boolean isTrue = !(closed.result() instanceof Fused fused)
+                || fused.bounds().contains(SensorActivity.truth(closed.round()));
         return isTrue ? Optional.empty() : Optional.of(closed + " leaves out the truth");
     }
 

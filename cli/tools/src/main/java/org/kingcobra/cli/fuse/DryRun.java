@@ -7,7 +7,7 @@ import org.kingcobra.cli.fuse.RoundReader.Rules;
 import org.kingcobra.fusion.FusionParameters;
 
 /** Goes through a file without fusing it, to find options that fit it. */
-final class FuseTrial {
+final class DryRun {
     /** A file of more readings takes too long to be read once for each interval. */
     private static final long TRIED_MAX = 2_000_000;
 
@@ -15,14 +15,14 @@ final class FuseTrial {
     private static final BigDecimal ROOM = BigDecimal.valueOf(3);
 
     private final ReadingsFile file;
-    private final FileSurvey survey;
+    private final FileProfile survey;
     private final FusionParameters parameters;
     private final Rules rules;
     private final Optional<SensorRoster.Kind> roster;
 
-    FuseTrial(
+    DryRun(
             ReadingsFile file,
-            FileSurvey survey,
+            FileProfile survey,
             FusionParameters parameters,
             Rules rules,
             Optional<SensorRoster.Kind> roster) {

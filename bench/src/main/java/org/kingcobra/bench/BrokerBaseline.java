@@ -7,13 +7,13 @@ import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Window;
 
 /** The rate of the design notes' own sample over a message broker, neither replicated nor persistent. */
-final class Floor {
+final class BrokerBaseline {
     static final String NAME = "floor";
 
     private static final long MESSAGES = 10_001;
     private static final long MILLIS = 9_930;
 
-    private Floor() {}
+    private BrokerBaseline() {}
 
     static BenchRow row() {
         Window window = new Window(

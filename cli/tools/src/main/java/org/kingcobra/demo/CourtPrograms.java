@@ -18,47 +18,48 @@ import org.kingcobra.court.client.Judge;
 import org.kingcobra.court.client.Litigant;
 
 /** Runs the library's own programs of arbiters and parties. The demo adds only the arbiters' judgement. */
-final class Courtroom {
+final class CourtPrograms {
     /** A seller that is no cheat gives the price of a defect back. */
     private static final Litigant.Policy CONCEDES_DEFECTS = new Litigant.Policy() {
         @Override
         public boolean concedes(CourtCase open) {
-            return open.matter().reply().isPresent() && Squares.isClaimTrue(open.matter());
+            return open.matter().reply().isPresent() && SquareNumberGoods.isClaimTrue(open.matter());
         }
     };
 
-    private final Cast cast;
+    private final Population population;
     private final CourtReader reader;
     private final Map<String, Litigant> litigants = new TreeMap<>();
     private final Map<ClientId, Supplier<CompletableFuture<Integer>>> programs = new TreeMap<>();
 
-    Courtroom(Cast cast, Company company) {
-        this.cast = cast;
-        reader = new CourtReader(company.client(Company.AUTHORITY));
-        for (String name : cast.arbiters()) {
+    CourtPrograms(Population population, ParticipantKeys participants) {
+        this.population = population;
+        reader = new CourtReader(participants.client(ParticipantKeys.AUTHORITY));
+        for (String name : population.arbiters()) {
             programs.put(
-                    company.id(name), new Arbiter(company.client(name), company.identity(name), judge(name))::step);
+                    participants.id(name),
+                    new Arbiter(participants.client(name), participants.identity(name), judge(name))::step);
         }
-        for (List<String> role : List.of(cast.buyers(), cast.sellers())) {
+        for (List<String> role : List.of(population.buyers(), population.sellers())) {
             for (String name : role) {
                 Litigant litigant = new Litigant(
-                        company.client(name),
-                        company.identity(name),
-                        cast.conduct(name) == Conduct.CHEAT ? Litigant.Policy.DEFAULT : CONCEDES_DEFECTS);
+                        participants.client(name),
+                        participants.identity(name),
+                        population.conduct(name) == Conduct.CHEAT ? Litigant.Policy.DEFAULT : CONCEDES_DEFECTS);
                 litigants.put(name, litigant);
-                programs.put(company.id(name), litigant::step);
+                programs.put(participants.id(name), litigant::step);
             }
         }
     }
 
     private Judge judge(String name) {
-        return matter -> Squares.isClaimTrue(matter) == isWrong(name, matter) ? Vote.REJECT : Vote.UPHOLD;
+        return matter -> SquareNumberGoods.isClaimTrue(matter) == isWrong(name, matter) ? Vote.REJECT : Vote.UPHOLD;
     }
 
     private boolean isWrong(String arbiter, Matter matter) {
-        return cast.conduct(arbiter) == Conduct.FALSE_VOTER
-                || cast.happens(
-                        cast.rates().misjudging(),
+        return population.conduct(arbiter) == Conduct.FALSE_VOTER
+                || population.happens(
+                        population.rates().misjudging(),
                         arbiter + " misjudges " + matter.request().toStringUtf8());
     }
 
@@ -69,7 +70,7 @@ final class Courtroom {
     /** Lets all programs take their turns until each case has its verdict. */
     void sit() {
         for (List<ClientId> awaited = awaited(); !awaited.isEmpty(); awaited = awaited()) {
-            List<Integer> taken = Company.together(
+            List<Integer> taken = ParticipantKeys.together(
                     awaited, key -> Objects.requireNonNull(programs.get(key)).get());
             checkState(taken.stream().anyMatch(turns -> turns > 0), "the court waits in vain for %s", awaited);
         }

@@ -20,7 +20,7 @@ import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
 /** The ledger written a second time, with an object for each coin: who holds it, how often it has moved, whether it is gone. */
-final class CoinBook {
+final class CoinModel {
     /** From one run of the reaper to the next at least. */
     private static final long REAPER_INTERVAL_MICROS = 10_000_000;
 
@@ -51,7 +51,7 @@ final class CoinBook {
     private int toReap;
     private long nextReapMicros;
 
-    CoinBook(ClientId mint) {
+    CoinModel(ClientId mint) {
         this.mint = mint;
     }
 

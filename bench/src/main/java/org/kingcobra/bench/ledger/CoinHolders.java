@@ -20,7 +20,7 @@ import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerConfiguration;
 
 /** The clients of a load of transfers. A transfer is one {@code long}, so that the load generator costs little. */
-public final class Holders {
+public final class CoinHolders {
     private static final Identity MINT = Identities.wellKnown("bench mint");
     private static final int MINTED_TOGETHER = 100_000;
 
@@ -29,7 +29,7 @@ public final class Holders {
     private final int coins;
 
     /** Mints coins from serial number 1 on, an equal share for each of at most 512 people. */
-    public Holders(Function<Identity, Client> connect, int people, int coins) {
+    public CoinHolders(Function<Identity, Client> connect, int people, int coins) {
         this.clients = Stream.generate(() -> connect.apply(Identities.generate()))
                 .limit(people)
                 .toList();

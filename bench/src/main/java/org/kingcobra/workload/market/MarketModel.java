@@ -47,7 +47,7 @@ import org.kingcobra.workload.market.ActivityCounts.Kind;
  * What was promised, by the ordered commands and their answers: which coins are set aside for whom, until when, and which queued item is
  * whose. It says when a promise ends and who has the coins then; the services are compared with it after each batch.
  */
-final class MarketBook implements Model {
+final class MarketModel implements Model {
     /** Coins that are set aside: the payee's if that is said before the deadline, the payer's from then on. */
     record Deal(ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {}
 
@@ -57,10 +57,10 @@ final class MarketBook implements Model {
     private final TreeMap<EscrowId, Deal> open = new TreeMap<>();
     private final List<Settled> settled = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
-    private final QueueBook queue = new QueueBook(wrong);
-    private final RoundBook rounds = new RoundBook();
-    private final CheatBook cheats = new CheatBook();
-    private final CourtBook court;
+    private final QueueModel queue = new QueueModel(wrong);
+    private final RoundModel rounds = new RoundModel();
+    private final FraudModel cheats = new FraudModel();
+    private final CourtModel court;
     private final ActivityCounts tally;
 
     /** The escrows of replies that the court must settle. */
@@ -71,24 +71,24 @@ final class MarketBook implements Model {
 
     private long nowMicros;
 
-    MarketBook(ActivityCounts tally) {
+    MarketModel(ActivityCounts tally) {
         this.tally = tally;
-        this.court = new CourtBook(tally);
+        this.court = new CourtModel(tally);
     }
 
     SortedMap<EscrowId, Deal> open() {
         return open;
     }
 
-    RoundBook rounds() {
+    RoundModel rounds() {
         return rounds;
     }
 
-    CheatBook cheats() {
+    FraudModel cheats() {
         return cheats;
     }
 
-    CourtBook court() {
+    CourtModel court() {
         return court;
     }
 

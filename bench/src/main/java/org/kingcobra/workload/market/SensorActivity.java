@@ -21,7 +21,7 @@ import org.kingcobra.workload.market.Participant.Place;
 import org.kingcobra.workload.market.ReadingActivity.Standing;
 
 /** Sensors of one quantity, whose owner changes the rules while readings are on their way. */
-final class Measuring implements Activity {
+final class SensorActivity implements Activity {
     static final String CHANNEL = "room";
     private static final long RANGE = 10_000;
     private static final int WIDTH_MAX = 100;
@@ -35,7 +35,7 @@ final class Measuring implements Activity {
     private long measured;
 
     /** @param standing is told of readings to which the order has agreed */
-    Measuring(Place place, Client client, RandomStream random, ArrayDeque<Standing> standing) {
+    SensorActivity(Place place, Client client, RandomStream random, ArrayDeque<Standing> standing) {
         this.place = place;
         this.random = random;
         this.client = new FusionClient(client);

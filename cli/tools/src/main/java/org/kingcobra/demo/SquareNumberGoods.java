@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import org.kingcobra.court.Matter;
 
 /** The goods of the demo: a buyer orders the square of a number. Buyers and arbiters can check it, but the group does not. */
-final class Squares {
-    private Squares() {}
+final class SquareNumberGoods {
+    private SquareNumberGoods() {}
 
     static ByteString order(long number) {
         return ByteString.copyFromUtf8(Long.toString(number));

@@ -14,7 +14,7 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The members of a cloud and their conduct, drawn from a seed. The group never sees it. */
-public final class Cast {
+public final class Population {
     public static final int MEMBERS_MIN = 16;
     public static final int MEMBERS_MAX = 2_048;
 
@@ -52,7 +52,7 @@ public final class Cast {
 
     private record Sizes(int buyers, int sellers, int arbiters) {}
 
-    private Cast(long seed, int rounds, Rates rates, SensorField field, Sizes sizes) {
+    private Population(long seed, int rounds, Rates rates, SensorField field, Sizes sizes) {
         this.seed = seed;
         this.rounds = rounds;
         this.rates = rates;
@@ -60,7 +60,7 @@ public final class Cast {
         buyers = named("buyer", sizes.buyers);
         sellers = named("seller", sizes.sellers);
         arbiters = named("arbiter", sizes.arbiters);
-        lots = RandomStream.named(seed, "cast");
+        lots = RandomStream.named(seed, "population");
         // The attacker restarts it. A restart of the first leader would only add a wait for the leader timeout.
         tamperedReplica = 1 + lots.below(REPLICAS - 1);
     }
@@ -70,18 +70,18 @@ public final class Cast {
      *
      * @param measured the sensors; empty for seven simulated ones
      */
-    public static Cast story(long seed, Optional<SensorField> measured) {
+    public static Population story(long seed, Optional<SensorField> measured) {
         SensorField field = measured.orElseGet(() -> SensorField.simulated(seed, STORY_SENSORS));
-        Cast cast = new Cast(
+        Population population = new Population(
                 seed, STORY_ROUNDS, Rates.STORY, field, new Sizes(STORY_TRADERS, STORY_TRADERS, CourtRules.SEATS));
-        cast.draw(cast.buyers, Conduct.DOUBLE_SPENDER, 1);
-        cast.draw(cast.buyers, Conduct.RIVAL, 1);
-        cast.draw(cast.sellers, Conduct.CHEAT, 1);
-        cast.draw(cast.sellers, Conduct.DENIER, 2);
-        cast.draw(cast.sellers, Conduct.OUTAGE, 1);
-        cast.draw(cast.arbiters, Conduct.FALSE_VOTER, 1);
-        cast.draw(field.constant(), Conduct.BIASED, 1);
-        return cast;
+        population.draw(population.buyers, Conduct.DOUBLE_SPENDER, 1);
+        population.draw(population.buyers, Conduct.RIVAL, 1);
+        population.draw(population.sellers, Conduct.CHEAT, 1);
+        population.draw(population.sellers, Conduct.DENIER, 2);
+        population.draw(population.sellers, Conduct.OUTAGE, 1);
+        population.draw(population.arbiters, Conduct.FALSE_VOTER, 1);
+        population.draw(field.constant(), Conduct.BIASED, 1);
+        return population;
     }
 
     /**
@@ -91,7 +91,7 @@ public final class Cast {
      * @param corruptPermille of each role, rounded down
      * @param rounds each seller gets one order in each
      */
-    public static Cast atScale(long seed, int members, int corruptPermille, int rounds) {
+    public static Population atScale(long seed, int members, int corruptPermille, int rounds) {
         checkArgument(members >= MEMBERS_MIN && members <= MEMBERS_MAX, "expected 16 to 2,048 members");
         checkArgument(corruptPermille >= 0 && corruptPermille <= CORRUPT_PERMILLE_MAX, "expected less than a third");
         checkArgument(rounds >= 1, "expected at least 1 round");
@@ -99,22 +99,23 @@ public final class Cast {
         int sensors = Math.max(SensorField.SENSORS_MIN, members / 8);
         int traders = members - arbiters - sensors;
         Sizes sizes = new Sizes(traders - traders / 2, traders / 2, arbiters);
-        Cast cast = new Cast(seed, rounds, Rates.AT_SCALE, SensorField.simulated(seed, sensors), sizes);
+        Population population =
+                new Population(seed, rounds, Rates.AT_SCALE, SensorField.simulated(seed, sensors), sizes);
 
         int badBuyers = sizes.buyers * corruptPermille / 1_000;
         int rivals = (badBuyers + 2) / 4;
-        cast.draw(cast.buyers, Conduct.RIVAL, rivals);
-        cast.draw(cast.buyers, Conduct.DOUBLE_SPENDER, badBuyers - rivals);
+        population.draw(population.buyers, Conduct.RIVAL, rivals);
+        population.draw(population.buyers, Conduct.DOUBLE_SPENDER, badBuyers - rivals);
         int badSellers = sizes.sellers * corruptPermille / 1_000;
         int deniers = 2 * ((badSellers + 2) / 6); // About a third, in pairs.
-        cast.draw(cast.sellers, Conduct.DENIER, deniers);
-        cast.draw(cast.sellers, Conduct.CHEAT, badSellers - deniers);
-        cast.draw(cast.sellers, Conduct.OUTAGE, Math.max(1, sizes.sellers / 20));
-        cast.draw(cast.arbiters, Conduct.FALSE_VOTER, arbiters * corruptPermille / 1_000);
+        population.draw(population.sellers, Conduct.DENIER, deniers);
+        population.draw(population.sellers, Conduct.CHEAT, badSellers - deniers);
+        population.draw(population.sellers, Conduct.OUTAGE, Math.max(1, sizes.sellers / 20));
+        population.draw(population.arbiters, Conduct.FALSE_VOTER, arbiters * corruptPermille / 1_000);
         int badSensors = sensors * corruptPermille / 1_000;
-        cast.draw(cast.sensors(), Conduct.EQUIVOCATOR, badSensors / 2);
-        cast.draw(cast.sensors(), Conduct.BIASED, badSensors - badSensors / 2);
-        return cast;
+        population.draw(population.sensors(), Conduct.EQUIVOCATOR, badSensors / 2);
+        population.draw(population.sensors(), Conduct.BIASED, badSensors - badSensors / 2);
+        return population;
     }
 
     private static List<String> named(String role, int count) {

@@ -14,7 +14,7 @@ import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 
 /** One queue that is often full, and one topic. */
-final class Sharing implements Activity {
+final class QueueActivity implements Activity {
     static final String QUEUE = "work";
     static final int CAPACITY = 3;
     private static final String TOPIC = "news";
@@ -26,7 +26,7 @@ final class Sharing implements Activity {
     private final ArrayDeque<Long> claimed = new ArrayDeque<>();
     private long heard;
 
-    Sharing(Place place, Client client, RandomStream random) {
+    QueueActivity(Place place, Client client, RandomStream random) {
         this.place = place;
         this.random = random;
         MarketClient market = new MarketClient(client);

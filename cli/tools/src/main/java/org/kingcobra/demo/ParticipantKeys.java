@@ -16,29 +16,29 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.MacClient;
 
 /** The keys and clients of all participants, by name. One thread uses it. */
-final class Company {
+final class ParticipantKeys {
     static final String AUTHORITY = "authority";
 
-    private final Cast cast;
-    private final Venue venue;
+    private final Population population;
+    private final ServiceHost host;
     private final Map<String, Identity> identities = new TreeMap<>();
     private final Map<ClientId, String> names = new TreeMap<>();
     private final Map<String, Client> clients = new TreeMap<>();
     private final Map<String, Long> minted = new TreeMap<>();
 
-    Company(Cast cast, Venue venue) {
-        this.cast = cast;
-        this.venue = venue;
+    ParticipantKeys(Population population, ServiceHost host) {
+        this.population = population;
+        this.host = host;
     }
 
     /** Anybody can derive these keys, so they are only fit for a demonstration. */
-    static Identity identity(Cast cast, String name) {
-        return Identities.wellKnown("demo " + cast.seed() + " " + name);
+    static Identity identity(Population population, String name) {
+        return Identities.wellKnown("demo " + population.seed() + " " + name);
     }
 
     Identity identity(String name) {
         return identities.computeIfAbsent(name, unused -> {
-            Identity identity = identity(cast, name);
+            Identity identity = identity(population, name);
             names.put(identity.id(), name);
             return identity;
         });
@@ -57,7 +57,7 @@ final class Company {
     }
 
     Client client(String name) {
-        return clients.computeIfAbsent(name, unused -> venue.clients().apply(identity(name)));
+        return clients.computeIfAbsent(name, unused -> host.clients().apply(identity(name)));
     }
 
     /** The authority is also the mint. It answers with the first of the new coins. */

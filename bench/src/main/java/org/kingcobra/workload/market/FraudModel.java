@@ -21,7 +21,7 @@ import org.kingcobra.mac.wire.Slip;
  * Finds in the ordered commands who promised one coin to two receivers, or signed a reading to a receiver that differs from the one in the
  * order. A cheat is proven once the victim has brought the signed slip or reading in time.
  */
-final class CheatBook {
+final class FraudModel {
     /**
      * Somebody who must be convicted.
      *

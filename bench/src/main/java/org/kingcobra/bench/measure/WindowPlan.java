@@ -10,22 +10,22 @@ import java.util.concurrent.TimeUnit;
  * @param windows measured windows of each entrant
  * @param warmupMillis an unmeasured window before the first
  */
-public record Pace(int windows, int windowMillis, int warmupMillis) {
+public record WindowPlan(int windows, int windowMillis, int warmupMillis) {
     /** For a first look. */
-    public static final Pace QUICK = new Pace(3, 800, 1_000);
+    public static final WindowPlan QUICK = new WindowPlan(3, 800, 1_000);
 
     /** For figures that are to be quoted. */
-    public static final Pace LONG = new Pace(7, 4_000, 5_000);
+    public static final WindowPlan LONG = new WindowPlan(7, 4_000, 5_000);
 
-    public Pace {
+    public WindowPlan {
         checkArgument(windows >= 1, "expected at least 1 window, got %s", windows);
         checkArgument(windowMillis >= 1, "expected windows of at least 1 ms, got %s", windowMillis);
         checkArgument(warmupMillis >= 0, "expected a warm-up of at least 0 ms, got %s", warmupMillis);
     }
 
     /** As many windows, but they and the warm-up of so many milliseconds each. */
-    public Pace withWindows(int millis) {
-        return new Pace(windows, millis, millis);
+    public WindowPlan withWindows(int millis) {
+        return new WindowPlan(windows, millis, millis);
     }
 
     public long windowNanos() {

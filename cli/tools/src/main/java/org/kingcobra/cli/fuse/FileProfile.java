@@ -19,7 +19,7 @@ import org.kingcobra.cli.fuse.ReadingsFile.Label;
  * What has to be known of a whole file before its first round can be fused: its sensors, how large and how fine its numbers are,
  * and whether its rounds are in order. Takes memory for each sensor, not for each line.
  */
-final class FileSurvey implements ReadingsFile.Sink {
+final class FileProfile implements ReadingsFile.Sink {
     /** Malformed lines that are reported one by one. */
     static final int REPORTED_MAX = 20;
 
@@ -90,7 +90,7 @@ final class FileSurvey implements ReadingsFile.Sink {
     private long malformed;
     private boolean isJoined;
 
-    private FileSurvey(ReadingsFile file, Consumer<String> report) {
+    private FileProfile(ReadingsFile file, Consumer<String> report) {
         this.file = file.name();
         errorCodes = file.areEnds() ? Optional.empty() : Optional.of(file.errorCodes());
         halfWidth = file.halfWidth();
@@ -98,8 +98,8 @@ final class FileSurvey implements ReadingsFile.Sink {
     }
 
     /** Reads the whole file once; each malformed line is reported as {@code FILE:LINE: expected ...}, up to a limit. */
-    static FileSurvey of(ReadingsFile file, Consumer<String> report) throws UsageException {
-        FileSurvey survey = new FileSurvey(file, report);
+    static FileProfile of(ReadingsFile file, Consumer<String> report) throws UsageException {
+        FileProfile survey = new FileProfile(file, report);
         file.forEach(survey);
         if (survey.malformed > REPORTED_MAX) {
             report.accept(file.name() + ": " + (survey.malformed - REPORTED_MAX) + " more malformed lines");
