@@ -5,12 +5,17 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.net.HostAndPort;
 
 /**
- * Where a replica is reached. The name is resolved anew for each connection.
+ * The network address of a replica. The name is resolved anew for each connection.
  *
  * @param host a host name or an IP address, without brackets
  * @param port a TCP port
  */
 public record Address(String host, int port) {
+    /**
+     * Checks the host and the port.
+     *
+     * @throws IllegalArgumentException if the host is malformed, or the port is not from 1 to 65535
+     */
     public Address {
         checkArgument(host.matches("[\\w.:%-]{1,253}"), "expected a host name or an IP address, got '%s'", host);
         checkArgument(port >= 1 && port <= 65_535, "expected a port from 1 to 65535, got %s", port);

@@ -9,7 +9,8 @@ import org.kingcobra.bft.state.MalformedStateException;
 /**
  * A service's reply with a typed value, as the clients of services return it.
  *
- * @param status done, or the reason why not: a status of this service, of another one that took part, or of the host
+ * @param status {@code DONE}, or the reason for the refusal. It comes from this service, from another one that took
+ *     part, or is a {@link CoreStatus}
  * @param value present if and only if it is done
  * @param explanation more about a refusal; may be empty
  */
@@ -19,10 +20,12 @@ public record Answer<T>(Status status, Optional<T> value, String explanation) {
         DONE
     }
 
+    /** A successful answer with this value. */
     public static <T> Answer<T> done(T value) {
         return new Answer<>(CoreStatus.DONE, Optional.of(value), "");
     }
 
+    /** A refusal with this status. The explanation may be empty. */
     public static <T> Answer<T> refused(Status status, String explanation) {
         return new Answer<>(status, Optional.empty(), explanation);
     }
@@ -59,6 +62,7 @@ public record Answer<T>(Status status, Optional<T> value, String explanation) {
         return new Answer<>(status, value.map(unused -> other), explanation);
     }
 
+    /** Whether the request succeeded, so that the answer has a value. */
     public boolean isDone() {
         return value.isPresent();
     }
@@ -71,7 +75,7 @@ public record Answer<T>(Status status, Optional<T> value, String explanation) {
     /**
      * The value of an answer that is done.
      *
-     * @throws RefusedException with the status of one that is not
+     * @throws RefusedException with the status and the explanation if the request was refused
      */
     public T orThrow() {
         return value.orElseThrow(() -> new RefusedException(status, explanation, /* hasStack= */ true));

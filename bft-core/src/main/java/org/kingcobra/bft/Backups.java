@@ -31,11 +31,17 @@ public final class Backups {
      * How a backup is taken. Start from {@link #DEFAULT}.
      *
      * @param bytesPerSecond how fast it reads from the replicas, at least 1 MiB. A lower rate costs clients less
-     * @param timeout how long it goes on trying while the group does not give its state
+     * @param timeout how long the backup keeps retrying while the group does not provide its state
      */
     public record Pace(long bytesPerSecond, Duration timeout) {
+        /** 16 MiB a second, and retries for 30 seconds. */
         public static final Pace DEFAULT = new Pace(16L << 20, Duration.ofSeconds(30));
 
+        /**
+         * Checks the pace.
+         *
+         * @throws IllegalArgumentException if the rate is below 1 MiB a second, or the timeout is negative
+         */
         public Pace {
             checkArgument(
                     bytesPerSecond >= 1 << 20,
@@ -50,9 +56,9 @@ public final class Backups {
      *
      * @param genesis of the new group. No command and no vote of the old group counts in it
      * @param source the backup or folder that the state is from
-     * @param sequence the last recovered batch of the old group. What it executed later is lost
+     * @param sequence the last recovered batch of the old group. Later batches are lost
      * @param agreedTime the old group's time at that batch
-     * @param warnings what else the operator should know, in whole sentences
+     * @param warnings further notes for the operator, in whole sentences
      */
     public record Recovery(
             Genesis genesis, Digest oldGroup, Path source, long sequence, Instant agreedTime, List<String> warnings) {
@@ -62,7 +68,7 @@ public final class Backups {
     }
 
     /**
-     * Where and how a recovered group on several machines is to run, as for {@link GroupConfig#create}.
+     * The folder, addresses and rules of a recovered group on several machines, as for {@link GroupConfig#create}.
      *
      * @param folder gets {@code group.yaml}, and a key file and a folder {@code replica-N} for each replica
      * @param rules empty keeps those of the old group
@@ -153,12 +159,16 @@ public final class Backups {
 
     /** The library's implementation of this class. It is looked up as a service, so the API imports no internals. */
     public interface Provider {
+        /** Implements {@link Backups#take(GroupConfig, Identity, Path, Pace)}. */
         Backup take(GroupConfig config, Identity key, Path file, Pace pace) throws IOException, InterruptedException;
 
+        /** Implements {@link Backups#take(ReplicaGroup, Path)}. */
         Backup take(ReplicaGroup group, Path file, Pace pace) throws IOException, InterruptedException;
 
+        /** Implements {@link Backups#recover(Path, int, GroupOptions, Mount...)}. */
         Recovery recover(Path from, int n, GroupOptions options, List<Mount> mounts) throws IOException;
 
+        /** Implements {@link Backups#recover(Path, OldGroup, NewGroup, Mount...)}. */
         Recovery recover(Path from, OldGroup old, NewGroup successor, List<Mount> mounts) throws IOException;
     }
 }

@@ -17,7 +17,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  * order in which they were submitted. For an order beyond that, wait for the reply. All methods are safe to call
  * from any thread.
  */
-public interface Client extends AutoCloseable {
+public interface Client extends AutoCloseable {    /** The public key of this client's identity. */
     ClientId id();
 
     /**
@@ -101,15 +101,17 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * Submits an operation. Operations submitted close together travel in one signed envelope. Returns at once, unless unanswered
-     * operations of the group's clients fill their share of the heap: then it waits for room, at most as long as for an answer.
+     * Submits an operation. Operations submitted close together travel in one signed envelope. Returns at once, unless
+     * unanswered operations of the group's clients fill their share of the heap: then it waits for memory, at most for
+     * the client's timeout.
      *
-     * <p>The future completes on f+1 equal replies, or exceptionally with a {@link ClientException}, which says what may be concluded. It
-     * completes on a thread of the group's, on which callbacks may block.
+     * <p>The future completes on f+1 equal replies, or exceptionally with a {@link ClientException}, whose class says
+     * whether the operation may have taken effect. It completes on a thread of the group's, on which callbacks may
+     * block.
      *
      * @param service the mount tag
-     * @throws ClientException if nothing was sent: {@link NotSentException} without room, {@link GroupStoppedException},
-     *     {@link GroupClosedException}
+     * @throws ClientException if nothing was sent: {@link NotSentException} if no memory became free,
+     *     {@link GroupStoppedException}, {@link GroupClosedException}
      */
     CompletableFuture<Reply> submit(int service, ByteString payload);
 
@@ -128,7 +130,7 @@ public interface Client extends AutoCloseable {
 
     /**
      * Sends a query to {@link Service#read} or {@link StateMachine#read}. The read is linearizable: it reflects every
-     * operation that completed before this call. Waiting for room and failures are as in {@link #submit}.
+     * operation that completed before this call. It waits for memory and fails as {@link #submit} does.
      *
      * <p>It usually takes one round trip, without ordering or signatures. The client orders it if the replicas disagree
      * or stay silent, or the query exceeds 4 KiB. Engine {@code bftsmart} orders every read.
@@ -168,16 +170,16 @@ public interface Client extends AutoCloseable {
     Subscription subscribe(String topic, Consumer<TopicEvent> listener);
 
     /**
-     * Replicas that signed what no correct replica signs: answers that this client has received, and votes that other replicas have
-     * reported. Each fault holds what was signed; its kind says how much that proves.
+     * The faults of replicas that this client knows of: false answers that it has received, and faulty votes that
+     * replicas have reported. Each fault holds the signed bytes, and its kind says how much they prove.
      */
     List<ReplicaFault> faults();
 
-    /** Operations still awaited fail with {@link GroupClosedException}. */
+    /** Closes the client. Pending operations fail with {@link GroupClosedException}. */
     @Override
     void close();
 
-    /** Stops a listener. */
+    /** A registered listener. Closing the subscription stops the listener. */
     interface Subscription extends AutoCloseable {
         @Override
         void close();
@@ -186,8 +188,9 @@ public interface Client extends AutoCloseable {
     /**
      * One event of a topic, as f+1 replicas signed it.
      *
-     * @param number counted within the topic, from 1; a topic that was silent while many others were used may go on with a higher number
-     * @param sequence the batch in which it happened
+     * @param number counted within the topic, from 1; a topic that was idle while many others were used may continue
+     *     with a higher number
+     * @param sequence the batch that published the event
      */
     record TopicEvent(String topic, long number, long sequence, ByteString payload) {}
 }

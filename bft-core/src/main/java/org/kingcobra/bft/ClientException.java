@@ -1,6 +1,6 @@
 package org.kingcobra.bft;
 
-/** Why a client has no answer; the subclass says what may be concluded from that. */
+/** The reason why a client has no answer. The subclass says whether the operation may have taken effect. */
 public abstract sealed class ClientException extends RuntimeException
         permits IndeterminateOutcomeException,
                 NoQuorumReplyException,

@@ -15,8 +15,9 @@ import java.util.zip.CRC32C;
 import org.kingcobra.bft.internal.util.FolderLock;
 
 /**
- * A client's memory in a folder of its own. Each entry is synchronized to the device before it counts as written, and has a checksum: what
- * a crash cut short at the end of the file is dropped; damage before its end is an error, for it may hide what was signed.
+ * A {@link ClientMemory} in a folder of its own. Each entry has a checksum, and is synced to the device before it
+ * counts as written. A torn entry at the end of the file is dropped. Damage before the end is an error, because it may
+ * hide signed entries.
  */
 public final class ClientFolder implements ClientMemory, AutoCloseable {
     private static final String FILE = "signed";
@@ -37,7 +38,7 @@ public final class ClientFolder implements ClientMemory, AutoCloseable {
     }
 
     /**
-     * Opens the memory in a folder, which is made if there is none.
+     * Opens the memory in a folder, and creates the folder if it is missing.
      *
      * @throws IOException if the device fails, or another program uses the folder
      */
@@ -110,7 +111,7 @@ public final class ClientFolder implements ClientMemory, AutoCloseable {
                 write(file, entry);
                 file.force(false);
             } catch (IOException e) {
-                file.truncate(end); // or what was written of it would stand between two whole entries
+                file.truncate(end); // Otherwise a partial entry would lie between two whole ones.
                 throw e;
             }
         } catch (IOException e) {

@@ -4,11 +4,12 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /**
- * Where a client's program keeps what it has signed while it is down, so that it signs nothing that contradicts it. Every method blocks until
- * it is done and throws {@link java.io.UncheckedIOException} where the device fails. Called by one thread at a time.
+ * Durable storage for the statements that a client has signed, so that it signs nothing contradictory after a restart.
+ * Every method blocks until it is done, and throws {@link java.io.UncheckedIOException} if the device fails. One thread
+ * calls at a time.
  */
 public interface ClientMemory {
-    /** Forgets everything with its program. */
+    /** A memory that keeps nothing. */
     ClientMemory NONE = new ClientMemory() {
         @Override
         public List<ByteString> read() {
@@ -22,12 +23,12 @@ public interface ClientMemory {
         public void replace(List<ByteString> entries) {}
     };
 
-    /** All entries, in the order in which they were written; one that a crash cut short was never written. */
+    /** All entries, in the order in which they were written. An entry that a crash has torn is left out. */
     List<ByteString> read();
 
     /** Adds an entry, which survives a crash from the moment this returns. */
     void append(ByteString entry);
 
-    /** Puts these entries in place of all: after a crash there are either these or the old ones. */
+    /** Replaces all entries atomically. After a crash, the memory holds either the new entries or the old ones. */
     void replace(List<ByteString> entries);
 }

@@ -28,7 +28,10 @@ public final class Clients {
         return Replicas.network().connect(config, identity, options);
     }
 
-    /** Asks every replica how it stands. One that is silent for the timeout is down. It needs no key and no quorum. */
+    /**
+     * Asks every replica for its status. A replica that is silent for the timeout is reported as down. The call needs
+     * no key and no quorum.
+     */
     public static GroupStatus status(GroupConfig config, Duration timeout) {
         return Replicas.network().status(config, timeout);
     }

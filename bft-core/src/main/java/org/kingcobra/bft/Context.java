@@ -9,7 +9,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
-/** What a service may do beside changing its own state while it executes a command. */
+/** The operations that a service may use while it executes a command, beside changing its own state. */
 public interface Context {
     /**
      * A service by its class: one that is mounted below the caller, or any typed one. Its public methods change state within
@@ -30,8 +30,8 @@ public interface Context {
     }
 
     /**
-     * What a client has at stake, in the unit of the first service below the caller that is a {@link StakeRegistry}; 0 if none is. Where
-     * room is short, it goes to clients with most at stake: keys cost nothing.
+     * A client's stake, in the unit of the first {@link StakeRegistry} below the caller; 0 if there is none. Keys cost
+     * nothing, so scarce capacity goes to the clients with the highest stake.
      */
     default long stake(ClientId client) {
         return 0;
@@ -58,7 +58,7 @@ public interface Context {
         return RecordCodec.NEWEST;
     }
 
-    /** The tag of the service that made the request at hand by {@link #call}. Empty if a client made it. */
+    /** The tag of the service that made the current request by {@link #call}. Empty if a client made it. */
     default OptionalInt caller() {
         return OptionalInt.empty();
     }
@@ -75,8 +75,8 @@ public interface Context {
     default void broadcast(Object event) {}
 
     /**
-     * For {@link Service#onTime}: runs a step that stands or falls by itself, with the work that one client may ask of a batch.
-     * An exception, too much work or a listener's refusal is logged, and becomes the reply {@link CoreStatus#SERVICE_FAILED}.
+     * For {@link Service#onTime}: runs one atomic step, with the work that one client may ask of a batch. An exception,
+     * too much work or a listener's refusal is logged, and becomes the reply {@link CoreStatus#SERVICE_FAILED}.
      *
      * @param cause the step and its calls run as this command
      * @param description names the step in the log
@@ -88,17 +88,18 @@ public interface Context {
     /** Pushes to the subscribers of a topic once the command has taken effect. */
     void publish(String topic, ByteString payload);
 
-    /** Something that happened in one service and that services mounted above may act on within the same command. */
+    /** An event of one service. Services mounted above it may react within the same command. */
     interface DomainEvent {}
 
     /** Implemented by the typed service that keeps members and sentences. See {@link Context#standing}. */
     interface StandingRegistry {
+        /** The key's standing at the current command. */
         Standing standing(ClientId key);
     }
 
-    /** Implemented by a service that knows what clients would lose, such as their money. See {@link Context#stake}. */
+    /** Implemented by a service that knows the stakes of clients, such as their money. See {@link Context#stake}. */
     interface StakeRegistry {
-        /** Not negative; a client that splits itself into several has no more at stake in all. */
+        /** The client's stake. It is never negative, and splitting it among several keys does not raise the sum. */
         long stake(ClientId client);
     }
 }

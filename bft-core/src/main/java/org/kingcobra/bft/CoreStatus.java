@@ -1,16 +1,16 @@
 package org.kingcobra.bft;
 
-/** What the replica host itself answers, in descending precedence. */
+/** The statuses that the library itself answers with, in descending precedence. */
 public enum CoreStatus implements Status {
     DONE(0),
     /**
-     * Whether the operation was executed is forgotten: its number is below the floor that its client raised, or the client was silent for so
-     * long that others took its place. It will never be executed from now on (docs/PROTOCOL.md, rule 16).
+     * The group no longer knows whether the operation was executed, and will never execute it. Its number is below its
+     * client's floor, or the client was idle for so long that it was evicted (docs/PROTOCOL.md, rule 16).
      */
     EXPIRED(1),
     /**
-     * After results that fill an answer or a batch, or after as much work as the client may ask of a batch: not executed, not
-     * remembered, to be asked again.
+     * The operation was not executed, and must be sent again. Earlier results filled the answer or the batch, or the
+     * client has used its share of the batch's work.
      */
     AHEAD(2),
     /** Another operation was executed under this number. */
@@ -19,25 +19,34 @@ public enum CoreStatus implements Status {
     RESULT_FORGOTTEN(11),
     /** No service is in force under this tag. A service that is being added is unknown until the group has switched to it. */
     UNKNOWN_SERVICE(5),
-    /** The service cannot decode the payload; the result says what was expected. */
+    /** The service cannot decode the payload; the result describes the expected form. */
     MALFORMED_COMMAND(6),
-    /** The service's answer is larger than an answer may be; the command has no effect, unless it was a {@link StateMachine}'s. */
+    /**
+     * The service's result exceeds the size limit. The command has no effect, unless the service is a
+     * {@link StateMachine}.
+     */
     RESULT_TOO_LARGE(7),
     /** Only a replica of the group may ask for this. */
     NOT_A_REPLICA(8),
     /** A replica's clock reading was overtaken by a later operation of the same replica, or is its second in one batch. */
     STALE_CLOCK_READING(9),
     /**
-     * A service threw an exception: a bug in it, which every replica met alike. The result is the name of the exception's class, {@code java.lang.Error} for every error; message
-     * and stack are in the replicas' logs. {@link Reply#effective()} says whether anything that the command did stands: never for a
-     * {@link Service}, always for a {@link StateMachine}, whose changes nobody can take back.
+     * A service threw an exception, which is a bug that all replicas meet alike. The result is the name of the
+     * exception's class, or {@code java.lang.Error} for every error. The message and the stack trace are in the
+     * replicas' logs.
+     *
+     * <p>The changes of a {@link Service} are undone. Those of a {@link StateMachine} remain, and
+     * {@link Reply#effective()} is then true.
      */
     SERVICE_FAILED(10),
     /** This incarnation of the replica is a member already, or will be. */
     REJOINED_ALREADY(12),
-    /** Another change of the membership has not taken effect yet: not executed, not remembered, its envelope waits on. */
+    /**
+     * Another change of the membership has not taken effect yet. The operation was not executed, and its envelope stays
+     * pending.
+     */
     CHANGE_PENDING(13),
-    /** The seat began a new incarnation too few sequences ago (docs/PROTOCOL.md, section 6). */
+    /** The replica began a new incarnation too few sequences ago (docs/PROTOCOL.md, section 6). */
     REJOINED_TOO_SOON(14),
     /** The service answers ordered commands only. */
     NOT_READABLE(15),
@@ -58,7 +67,10 @@ public enum CoreStatus implements Status {
     /** The authority's command names another configuration than the newest; the result says which that is. */
     CONFIGURATION_CHANGED(31),
 
-    /** The evidence convicts no replica, or none anew; the result says why. That is no offence of the accuser. */
+    /**
+     * The evidence convicts no replica, or only a convicted one; the result says why. The accuser is not blamed for
+     * that.
+     */
     ACCUSATION_REFUSED(35),
     /** A service refused under a name of its own. The result is that name, and perhaps ": " and an explanation. */
     REFUSED(40),

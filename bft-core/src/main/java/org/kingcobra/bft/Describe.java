@@ -22,7 +22,7 @@ public record Describe(int page) implements Query<Describe.Page> {
     private static final int TRIES = 50;
 
     /**
-     * A part of the encoded {@link ApiSchema}.
+     * One page of the encoded {@link ApiSchema}.
      *
      * @param whole the digest of all pages together
      * @param bytes {@link #PAGE_BYTES} of them, or fewer on the last page

@@ -1,8 +1,8 @@
 package org.kingcobra.bft;
 
-/** Which crashes a replica's votes survive (rule 10). */
+/** The crashes that a replica's votes survive (docs/PROTOCOL.md, rule 10). */
 public enum Durability {
-    /** A vote leaves when the disk holds it; a crash of all replicas at once loses nothing that was acknowledged. */
+    /** A vote is sent only after it is on disk. A crash of all replicas at once loses no acknowledged command. */
     DURABLE,
     /** Writes are not awaited. The replica is amnesiac after a crash, but not after a clean stop. */
     ASYNC,

@@ -4,13 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What an ordering engine promises and what it does not. Every promise that is missing here is printed, and a contract test
- * shows the limitation.
+ * The guarantees of an ordering engine. A contract test demonstrates each promise that an engine does not make.
  *
- * @param engine the name that is printed in {@code engine NAME}
- * @param crashes how many of the replicas may stop for ever, once all have met
- * @param promises what holds beyond a correct order among correct replicas
- * @param durability where this group keeps its state
+ * @param engine the engine's name, such as {@code smart}
+ * @param crashes how many replicas may stop for good after all have connected once
+ * @param promises the guarantees beyond a correct order among correct replicas
+ * @param durability the crashes that this group's state survives
  */
 public record EngineGuarantees(String engine, int crashes, List<Promise> promises, Durability durability) {
     /** One thing an engine may promise. */
@@ -20,9 +19,9 @@ public record EngineGuarantees(String engine, int crashes, List<Promise> promise
                 "no two correct replicas execute different batches although f replicas are Byzantine"),
         /** A command that its client did not sign is executed nowhere. */
         FORGED_COMMANDS_NEVER_EXECUTE("a command that its client did not sign is executed nowhere"),
-        /** The group goes on ordering although f replicas are Byzantine. */
+        /** The group keeps ordering although f replicas are Byzantine. */
         LIVENESS_UNDER_BYZANTINE_REPLICAS("the group goes on although f replicas are Byzantine"),
-        /** n-f replicas can start and order before the others come. */
+        /** n-f replicas can start and order before the others have started. */
         STARTS_WITH_A_QUORUM("n-f replicas can start alone"),
         /** A replica that crashed can come back and catch up. */
         CRASHED_REPLICA_REJOINS("a replica that crashed can come back"),
@@ -35,6 +34,7 @@ public record EngineGuarantees(String engine, int crashes, List<Promise> promise
             this.sentence = sentence;
         }
 
+        /** The promise in words, for people. */
         public String sentence() {
             return sentence;
         }
@@ -44,6 +44,7 @@ public record EngineGuarantees(String engine, int crashes, List<Promise> promise
         promises = List.copyOf(promises);
     }
 
+    /** Whether the engine makes this promise. */
     public boolean promises(Promise promise) {
         return promises.contains(promise);
     }

@@ -1,11 +1,11 @@
 package org.kingcobra.bft;
 
-/** How far a piece of evidence carries. The classes are never mixed in one sanction rule. */
+/** The strength of a piece of evidence. One sanction rule never mixes classes. */
 public enum EvidenceClass {
-    /** Something the accused signed and no correct program signs; anybody can check it offline. */
+    /** The accused has signed something that no correct program signs. Anybody can check it offline. */
     PROOF,
     /** A test with a stated error rate. */
     STATISTICAL,
-    /** Somebody says so. */
+    /** A claim that nobody else can check. */
     TESTIMONY
 }

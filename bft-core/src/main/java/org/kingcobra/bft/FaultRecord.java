@@ -20,7 +20,7 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
     /** Beyond this number the group drops the oldest conviction that has no effect any more. */
     public static final int CONVICTIONS_MAX = 256;
 
-    /** The part that a replica plays. */
+    /** The role of a replica in the newest configuration. */
     public enum Role {
         VOTER,
         /** It votes when it has caught up. */
@@ -67,7 +67,7 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
                 .result();
     }
 
-    /** n, f and Q of the voters. */
+    /** The size, fault bound and quorum of the group, counted by its voters. */
     public GroupSize size() {
         return new GroupSize(
                 (int) replicas.stream().filter(each -> each.role == Role.VOTER).count());

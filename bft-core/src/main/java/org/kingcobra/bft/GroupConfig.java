@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * @param genesis the keys of the first replicas. It never changes, and its nonce commits to the rules
  * @param chain the configurations known when the file was written. A new process does not trust the keys they retired
  * @param rules the limits that must be equal at all replicas
- * @param addresses where the replicas are reached, by seat
+ * @param addresses the replicas' addresses, by replica id
  * @param clients public keys by name, for tools. The list grants no access
  * @param services settings from which tools make the services. The library does not read them
  * @param keyFolder where the key files are; at first the folder of {@code group.yaml}
@@ -47,6 +47,7 @@ public record GroupConfig(
         SortedMap<String, String> services,
         Path keyFolder,
         Optional<Digest> history) {
+    /** The usual name of the configuration file. */
     public static final String FILE_NAME = "group.yaml";
 
     /** The name of the key that may change the group's membership. */
@@ -77,7 +78,7 @@ public record GroupConfig(
             int pageBytes,
             int batchEnvelopesMax,
             int envelopeBytesMax) {
-        /** The rules for replicas with a Java heap of at least so many bytes each. */
+        /** The rules for replicas with a Java heap of at least {@code heapBytes} each. */
         public static Rules forHeap(long heapBytes) {
             return Replicas.network().rules(heapBytes);
         }
@@ -103,6 +104,12 @@ public record GroupConfig(
         }
     }
 
+    /**
+     * Checks and copies the settings.
+     *
+     * @throws IllegalArgumentException if the rules or the chain do not belong to the genesis, or the addresses are
+     *     empty, repeated, or under an invalid replica id
+     */
     public GroupConfig {
         checkArgument(
                 rules.commitIn(genesis.nonce()).equals(genesis.nonce()),
@@ -164,7 +171,12 @@ public record GroupConfig(
         Replicas.network().save(this, file);
     }
 
-    /** The file {@code NAME.p12} in the key folder. */
+    /**
+     * The file {@code NAME.p12} in the key folder.
+     *
+     * @throws IllegalArgumentException if the name has other characters than letters, digits, {@code _}, {@code .} and
+     *     {@code -}
+     */
     public Path keyFile(String name) {
         checkArgument(name.matches("\\w[\\w.-]*"), "expected a name of letters, digits and hyphens, got '%s'", name);
         return keyFolder.resolve(name + ".p12");
@@ -203,7 +215,7 @@ public record GroupConfig(
                 : Optional.empty();
     }
 
-    /** Where no password is set, a file of another tool may have an empty one. */
+    /** If no password is set, this also tries the empty one, which a file of another tool may have. */
     private static Identity readKey(Path file) throws KeyFiles.KeyFileException {
         try {
             return KeyFiles.read(file, password());
@@ -226,32 +238,39 @@ public record GroupConfig(
                 .toCharArray();
     }
 
+    /** A copy in which one replica has this address. */
     public GroupConfig withAddress(int replica, Address address) {
         SortedMap<Integer, Address> changed = new TreeMap<>(addresses);
         changed.put(replica, address);
         return withAddresses(changed);
     }
 
+    /** A copy with these addresses, by replica id. */
     public GroupConfig withAddresses(Map<Integer, Address> byReplica) {
         return new GroupConfig(genesis, chain, rules, new TreeMap<>(byReplica), clients, services, keyFolder, history);
     }
 
+    /** A copy with another chain of this group's configurations. */
     public GroupConfig withChain(ConfigurationChain known) {
         return new GroupConfig(genesis, known, rules, addresses, clients, services, keyFolder, history);
     }
 
+    /** A copy with these named client keys. */
     public GroupConfig withClients(Map<String, ClientId> byName) {
         return new GroupConfig(genesis, chain, rules, addresses, new TreeMap<>(byName), services, keyFolder, history);
     }
 
+    /** A copy with these settings of services. */
     public GroupConfig withServices(Map<String, String> settings) {
         return new GroupConfig(genesis, chain, rules, addresses, clients, new TreeMap<>(settings), keyFolder, history);
     }
 
+    /** A copy that reads its key files from another folder. */
     public GroupConfig withKeyFolder(Path folder) {
         return new GroupConfig(genesis, chain, rules, addresses, clients, services, folder, history);
     }
 
+    /** A copy that accepts only this history. */
     public GroupConfig withHistory(Digest only) {
         return new GroupConfig(genesis, chain, rules, addresses, clients, services, keyFolder, Optional.of(only));
     }

@@ -1,6 +1,6 @@
 package org.kingcobra.bft;
 
-/** A group could not be started; everything that was started is stopped again. The message says what failed. */
+/** A group could not be started. All parts that had started were stopped again. The message says what failed. */
 public final class GroupStartException extends RuntimeException {
     public GroupStartException(String message) {
         super(message);

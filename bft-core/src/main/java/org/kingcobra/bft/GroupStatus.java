@@ -11,19 +11,19 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * What the replicas of a group say about themselves. It is testimony: a faulty replica may report anything.
+ * The reports of a group's replicas about themselves. They are not verified: a faulty replica may report anything.
  *
- * @param replicas one entry for each seat, in ascending order
+ * @param replicas one entry for each member, by ascending replica id
  */
 public record GroupStatus(List<MemberStatus> replicas) {
 
     /**
-     * One seat.
+     * The status of one member.
      *
-     * @param votes whether the seat counts towards quorums. A newly added seat does not, nor does a standby
+     * @param votes whether the replica counts towards quorums. A newly added replica does not, nor does a standby
      * @param isStandby whether it waits to replace a convicted voter
-     * @param health as its {@code /readyz} answers, unless the reports of the others show that it lags, is split from them or
-     *     is in another history; empty if it is down
+     * @param health as its {@code /readyz} answers, unless the reports of the others show that it lags, is split from
+     *     them or is in another history; empty if it is down
      * @param report empty if it is down
      * @param problem why it is down; otherwise empty
      */
@@ -36,6 +36,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Optional<ReplicaMetrics.Health> health,
             Optional<SelfReport> report,
             String problem) {
+        /** Whether the replica is up, and its health is {@code READY}. */
         public boolean isReady() {
             return health.equals(Optional.of(ReplicaMetrics.Health.READY));
         }
@@ -46,11 +47,11 @@ public record GroupStatus(List<MemberStatus> replicas) {
      *
      * @param sequence its last executed batch
      * @param chainHead the digest over all executed batches. Correct replicas with equal sequences have equal ones
-     * @param leader the seat that it follows, or -1
+     * @param leader the id of the leader that it follows, or -1
      * @param linkedPeers how many other replicas it has a link to
      * @param formatVersion the newest format that it speaks
      * @param certificateExpiry when its TLS certificate expires
-     * @param history the one that it is in; empty while it waits with an empty folder
+     * @param history the id of its history; empty while it waits with an empty folder
      * @param foreignPeers the replicas that last announced another history to it
      * @param damagedFiles how many it has found and replaced since its start
      * @param services its mounts and their versions, by ascending tag; empty until it has started
@@ -76,14 +77,14 @@ public record GroupStatus(List<MemberStatus> replicas) {
         replicas = List.copyOf(replicas);
     }
 
-    /** The size of the group, by its voting seats. */
+    /** The size of the group, counted by its voters. */
     public GroupSize size() {
         return new GroupSize((int) voters().count());
     }
 
     /** The history that a quorum is in, if there is one. {@link GroupConfig#withHistory} makes it the only one. */
     public Optional<Digest> history() {
-        List<Digest> named = voters().flatMap(replicaId -> replicaId.report().flatMap(SelfReport::history).stream())
+        List<Digest> named = voters().flatMap(member -> member.report().flatMap(SelfReport::history).stream())
                 .toList();
         return named.stream()
                 .filter(history -> Collections.frequency(named, history) >= size().quorum())
@@ -92,7 +93,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
 
     /** The leader that a quorum follows, if there is one. */
     public OptionalInt leader() {
-        List<Integer> followed = voters().flatMap(replicaId -> replicaId.report().stream())
+        List<Integer> followed = voters().flatMap(member -> member.report().stream())
                 .map(SelfReport::leader)
                 .toList();
         return voters().mapToInt(MemberStatus::id)
@@ -103,7 +104,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
     /** How many more replicas may fail: f, less the voters that are not ready. If it is negative, the group may stall. */
     public int faultsStillTolerated() {
         return size().f()
-                - (int) voters().filter(replicaId -> !replicaId.isReady()).count();
+                - (int) voters().filter(member -> !member.isReady()).count();
     }
 
     private Stream<MemberStatus> voters() {

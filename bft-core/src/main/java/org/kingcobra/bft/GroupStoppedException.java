@@ -1,10 +1,11 @@
 package org.kingcobra.bft;
 
 /**
- * Too many replicas have stopped, so the group executes nothing any more; the message says which ones and why. An operation that
- * was sent before may have taken effect, one that is refused with this has none.
+ * Too many replicas have stopped, so the group executes nothing any more. The message names them and their reasons. An
+ * operation that was sent earlier may have taken effect. One that was refused with this exception has not.
  */
 public final class GroupStoppedException extends ClientException {
+    /** Creates the exception with a message that names the stopped replicas. */
     public GroupStoppedException(String reason) {
         super(reason);
     }

@@ -10,8 +10,9 @@ import org.kingcobra.bft.internal.util.JdkProvider;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** Makes identities. */
+/** Creates identities, which are Ed25519 key pairs. */
 public final class Identities {
+    /** The length of a private seed. */
     public static final int SEED_BYTES = 32;
 
     private static final SecureRandom RANDOM = ownRandom();
@@ -22,18 +23,22 @@ public final class Identities {
         try {
             return SecureRandom.getInstance("NativePRNG", JdkProvider.of("SUN", "SecureRandom", "NativePRNG"));
         } catch (NoSuchAlgorithmException e) {
-            return new SecureRandom(); // as on Windows, whose Java has another one
+            return new SecureRandom(); // Windows has no NativePRNG.
         }
     }
 
-    /** A new identity that nobody else has. */
+    /** A new random identity. */
     public static Identity generate() {
         byte[] seed = new byte[SEED_BYTES];
         RANDOM.nextBytes(seed);
         return Ed25519.identity(seed);
     }
 
-    /** The identity that a private seed of 32 bytes stands for; equal seeds give equal identities. */
+    /**
+     * The identity with this private seed. Equal seeds give equal identities.
+     *
+     * @throws IllegalArgumentException unless the seed has {@link #SEED_BYTES} bytes
+     */
     public static Identity fromSeed(ByteString seed) {
         checkArgument(seed.size() == SEED_BYTES, "expected a seed of %s bytes, got %s", SEED_BYTES, seed.size());
         return Ed25519.identity(seed.toByteArray());

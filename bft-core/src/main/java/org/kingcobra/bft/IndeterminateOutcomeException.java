@@ -1,6 +1,9 @@
 package org.kingcobra.bft;
 
-/** Nobody can tell whether the operation took effect or will. {@link Client#retry} is safe: it takes effect at most once. */
+/**
+ * It is unknown whether the operation has taken effect, or still will. {@link Client#retry} is safe, because the
+ * operation takes effect at most once.
+ */
 public final class IndeterminateOutcomeException extends ClientException {
     private final transient OperationId operation;
 
@@ -9,7 +12,7 @@ public final class IndeterminateOutcomeException extends ClientException {
         this.operation = operation;
     }
 
-    /** It may still be ordered. */
+    /** The operation had no answer in time. It may still be ordered. */
     public static IndeterminateOutcomeException unanswered(OperationId operation, long waitedMillis) {
         return new IndeterminateOutcomeException(
                 operation,
@@ -17,7 +20,7 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + " ms: it may or may not take effect; retry with the same id");
     }
 
-    /** f+1 replicas answered BUSY; it may still be ordered. */
+    /** f+1 replicas answered BUSY until the timeout. The operation may still be ordered. */
     public static IndeterminateOutcomeException overloaded(OperationId operation, long waitedMillis) {
         return new IndeterminateOutcomeException(
                 operation,
@@ -25,7 +28,7 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + " ms: it may or may not take effect; send less, and retry with the same id");
     }
 
-    /** The caller's thread was interrupted while it waited; it may still be ordered. */
+    /** The caller's thread was interrupted while it waited. The operation may still be ordered. */
     public static IndeterminateOutcomeException interrupted(OperationId operation) {
         return new IndeterminateOutcomeException(
                 operation,
@@ -33,13 +36,14 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + ": it may or may not take effect; retry with the same id");
     }
 
-    /** It may have been executed; the group remembers it no more, and will not execute it again. */
+    /** The operation may have been executed. The group has forgotten it, and will not execute it again. */
     public static IndeterminateOutcomeException forgotten(OperationId operation) {
         return new IndeterminateOutcomeException(
                 operation,
                 "operation " + operation.number() + " is too old: the group has forgotten whether it took effect");
     }
 
+    /** The id to pass to {@link Client#retry}. */
     public OperationId operation() {
         return operation;
     }

@@ -9,13 +9,14 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * Where a service goes: every replica of a group makes its own instance from the same mount. Services are mounted in order of
- * tag, and each can call those below it.
+ * A service's factory, with its tag and name in a group. Every replica makes its own instance from the same mount.
+ * Services are mounted in order of tag, and each can call those below it.
  *
- * @param tag what its commands carry, from {@link #FIRST_TAG}; unique in a group
+ * @param tag the number that addresses its commands, from {@link #FIRST_TAG}; unique in a group
  * @param name lower-case, unique in a group, part of the state root
  * @param factory makes the service with its collections in the given space
- * @param configuration what a tool needs to make the service again. The group records its digest, so it never changes. May be empty
+ * @param configuration the settings that a tool needs to make the service again. The group records its digest, so it
+ *     never changes. May be empty
  * @param oldestVersion the oldest version of the service that this code can run, from {@link #FIRST_VERSION}
  * @param newestVersion the newest one; see {@link #withVersions}
  */
@@ -26,7 +27,7 @@ public record Mount(
         ByteString configuration,
         int oldestVersion,
         int newestVersion) {
-    /** Tags below are the host's own. */
+    /** The lowest tag of a service. Lower tags are reserved for the library. */
     public static final int FIRST_TAG = 1;
 
     /** The tag of a {@link StateMachine} that is a group's only service. */
@@ -35,6 +36,12 @@ public record Mount(
     /** The version of a mount that names none. */
     public static final int FIRST_VERSION = 1;
 
+    /**
+     * Checks the mount.
+     *
+     * @throws IllegalArgumentException if the tag is reserved, the name is not lower-case, or the versions do not
+     *     ascend from 1
+     */
     public Mount {
         checkArgument(tag >= FIRST_TAG, "expected a tag of at least %s for %s, got %s", FIRST_TAG, name, tag);
         checkArgument(tag != NamedRequest.TAG, "expected another tag for %s than that of named requests", name);
@@ -52,7 +59,7 @@ public record Mount(
         this(tag, name, factory, configuration, FIRST_VERSION, FIRST_VERSION);
     }
 
-    /** Without a recorded configuration. */
+    /** A service of the first version, without a recorded configuration. */
     public Mount(int tag, String name, Function<StateSpace, Service> factory) {
         this(tag, name, factory, ByteString.EMPTY);
     }
@@ -78,7 +85,7 @@ public record Mount(
         return new Mount(STATE_MACHINE_TAG, "state-machine", space -> new StateMachineService(factory.get(), space));
     }
 
-    /** Lets a state machine take part as a service; its state is one page. */
+    /** Adapts a state machine to a service. Its whole state is one collection. */
     private static final class StateMachineService implements Service {
         private final StateMachine machine;
         private final StateSpace space;
@@ -102,9 +109,9 @@ public record Mount(
         @Override
         public Reply apply(Ordered command, Context context) {
             Reply reply = machine().apply(command);
-            boolean isTold = !reply.effective() || reply.result().size() <= Limits.RESULT_BYTES_MAX;
-            // what a state machine has done stands, whether or not its answer can be told
-            return isTold ? reply : Reply.ended(CoreStatus.RESULT_TOO_LARGE, ByteString.EMPTY);
+            boolean fits = !reply.effective() || reply.result().size() <= Limits.RESULT_BYTES_MAX;
+            // The changes of a state machine remain, even if its result is too large to send.
+            return fits ? reply : Reply.ended(CoreStatus.RESULT_TOO_LARGE, ByteString.EMPTY);
         }
 
         @Override

@@ -44,11 +44,12 @@ public record NamedRequest(String name, ByteString body) {
         return new NamedRequest(codec.name(), codec.encode(request)).encode();
     }
 
+    /** The payload for an operation with the tag {@link #TAG}. */
     public ByteString encode() {
         return CODEC.encode(this);
     }
 
-    /** Empty for bytes that are no named request. */
+    /** Reads a payload. The result is empty if the bytes are not a named request. */
     public static Optional<NamedRequest> decode(ByteString payload) {
         return CODEC.tryDecode(payload);
     }

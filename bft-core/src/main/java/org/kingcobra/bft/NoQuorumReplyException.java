@@ -1,7 +1,11 @@
 package org.kingcobra.bft;
 
-/** Every replica answered and no f+1 of them agree: more than f are faulty, or the service is not deterministic. */
+/**
+ * Every replica answered, but no f+1 answers are equal. More than f replicas are faulty, or a service is not
+ * deterministic.
+ */
 public final class NoQuorumReplyException extends ClientException {
+    /** Creates the exception for an operation that got this number of differing replies. */
     public NoQuorumReplyException(OperationId operation, int replies) {
         super("all " + replies + " replicas answered operation " + operation.number() + " and no f+1 answers are equal:"
                 + " more than f replicas are faulty, or a service is not deterministic");

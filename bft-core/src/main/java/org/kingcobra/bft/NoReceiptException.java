@@ -4,7 +4,12 @@ package org.kingcobra.bft;
 public final class NoReceiptException extends ClientException {
     private final transient Reply reply;
 
-    /** @param signers how many replicas have signed the same entry */
+    /**
+     * Creates the exception.
+     *
+     * @param signers the number of replicas that have signed the same entry
+     * @param quorum the number of signatures that a receipt needs
+     */
     public NoReceiptException(Reply reply, int signers, int quorum) {
         super("the group has answered " + reply.statusName() + ", but only " + signers + " of the " + quorum
                 + " signatures for a receipt came in time. The answer stands, so do not repeat a command."
@@ -12,7 +17,7 @@ public final class NoReceiptException extends ClientException {
         this.reply = reply;
     }
 
-    /** The answers of f+1 replicas. */
+    /** The reply on which f+1 replicas agreed. */
     public Reply reply() {
         return reply;
     }

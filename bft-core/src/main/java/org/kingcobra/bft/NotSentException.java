@@ -1,7 +1,8 @@
 package org.kingcobra.bft;
 
-/** The operation was not sent: it has no effect and never will. The message says what kept it back. */
+/** The operation was not sent, so it will never take effect. The message gives the reason. */
 public final class NotSentException extends ClientException {
+    /** Creates the exception. The message is the reason, followed by "nothing was sent". */
     public NotSentException(String reason) {
         super(reason + ": nothing was sent");
     }

@@ -6,16 +6,22 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 
 /**
- * The name of one operation, for ever: what makes a retry safe (docs/PROTOCOL.md, rule 16).
+ * The permanent id of one operation, which makes a retry safe (docs/PROTOCOL.md, rule 16).
  *
  * @param instance the id of the {@link ClientInstance} that sent it. Two instances of a key may use the same number
  * @param number counted by that instance, from 1
  */
 public record OperationId(ClientId client, long instance, long number) implements Comparable<OperationId> {
+    /**
+     * Checks the id.
+     *
+     * @throws IllegalArgumentException if the number is below 1
+     */
     public OperationId {
         checkArgument(number >= 1, "expected an operation number of at least 1, got %s", number);
     }
 
+    /** An operation of this client instance. */
     public OperationId(ClientInstance sender, long number) {
         this(sender.client(), sender.id(), number);
     }
@@ -25,6 +31,7 @@ public record OperationId(ClientId client, long instance, long number) implement
         this(client, 0, number);
     }
 
+    /** The client instance that sent the operation. */
     public ClientInstance sender() {
         return new ClientInstance(client, instance);
     }

@@ -4,21 +4,24 @@ import com.google.protobuf.ByteString;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * One command at its place in the group's order, its signature checked.
+ * One ordered command, whose signature was verified.
  *
  * @param sequence the decided batch that holds it, from 1
- * @param index its place in the batch, from 0
- * @param payload for the service to decode
- * @param agreedTimeMicros the group's agreed time, microseconds since the epoch, never going back (docs/PROTOCOL.md,
- *     rule 12); 0 until f+1 replicas have reported their clocks, which they have when a {@link ReplicaGroup} starts
+ * @param index its position in the batch, from 0
+ * @param payload the bytes for the service to decode
+ * @param agreedTimeMicros the group's agreed time in microseconds since the epoch, which never goes back
+ *     (docs/PROTOCOL.md, rule 12). It is 0 until f+1 replicas have reported their clocks. A {@link ReplicaGroup} waits
+ *     for that when it starts
+ * @param origin the signed envelope that holds the command
  */
 public record Ordered(
         long sequence, int index, OperationId operation, ByteString payload, long agreedTimeMicros, Origin origin) {
+    /** The client that signed the command. */
     public ClientId client() {
         return operation.client();
     }
 
-    /** The same place in the order, for what a service does there on behalf of a client, such as firing its timer. */
+    /** A copy with another client, for work that a service does on that client's behalf, such as firing its timer. */
     public Ordered as(ClientId client) {
         return new Ordered(
                 sequence,
@@ -30,8 +33,8 @@ public record Ordered(
     }
 
     /**
-     * Proof of who asked for a command: the envelope as its client signed it and the place of the operation in it. Anybody can
-     * check the bytes offline, so they are evidence.
+     * Proof that a client sent a command: the signed envelope, and the index of the operation in it. Anybody can check
+     * the bytes offline, so they are evidence.
      *
      * @param envelope an encoded {@code SignedEnvelope}
      */

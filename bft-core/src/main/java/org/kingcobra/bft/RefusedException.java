@@ -5,18 +5,22 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 
 /**
- * A request was refused, and nothing that it did stands. A service throws this to refuse, under the name of any enum
+ * A request was refused, and all its changes were undone. A service throws this to refuse, under the name of any enum
  * constant. {@link Client#call} throws it again with that name.
  */
 public final class RefusedException extends RuntimeException {
     private final transient Status status;
     private final String explanation;
 
+    /** A refusal without an explanation. */
     public RefusedException(Enum<?> reason) {
         this(reason, "");
     }
 
-    /** @param explanation for people. It is part of the answer, so it must be the same on every replica */
+    /**
+     * A refusal with an explanation for people. The explanation is part of the answer, so it must be equal on every
+     * replica.
+     */
     public RefusedException(Enum<?> reason, String explanation) {
         this(Statuses.of(reason), explanation, /* hasStack= */ false);
     }
@@ -41,21 +45,22 @@ public final class RefusedException extends RuntimeException {
         }
     }
 
-    /** Whether this is the reason. */
+    /** Whether the request was refused for this reason. */
     public boolean is(Enum<?> reason) {
         return Statuses.matches(status, reason);
     }
 
+    /** The reason for the refusal. */
     public Status status() {
         return status;
     }
 
-    /** May be empty. */
+    /** The explanation for people, which may be empty. */
     public String explanation() {
         return explanation;
     }
 
-    /** The refusal as it travels. */
+    /** The refusal as a reply. */
     public Reply reply() {
         boolean isNamed = status.code() == CoreStatus.REFUSED.code();
         return new Reply(

@@ -5,16 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica signed something that no correct one signs: it is faulty (not that it means harm: a service that is not
- * deterministic does this to an honest replica).
+ * A replica has signed something that no correct replica signs. That need not be malice: a service that is not
+ * deterministic makes an honest replica faulty too.
  *
- * @param replica the signer's seat. After a reconfiguration it may have another holder: {@code OfflineVerifier} names the key
- * @param operation what was asked, if the answer is to a question
- * @param evidence an encoded {@code SignedReply}, or {@code Evidence} of other replicas about its votes; anybody can check either
- *     against the group's configurations
- * @param contradictedBy encoded {@code SignedReply}s of f+1 others or more, about the batch that the kind says; none where the kind
+ * @param replica the signer's id. After a reconfiguration another key may have that id, so ask {@code OfflineVerifier}
+ *     for the key
+ * @param operation the operation that was answered, if the fault is an answer to one
+ * @param evidence an encoded {@code SignedReply}, or encoded {@code Evidence} about the replica's votes. Anybody can
+ *     check either against the group's configurations
+ * @param contradictedBy the encoded {@code SignedReply} messages of at least f+1 other replicas; empty if the kind
  *     needs none
- * @param accepted what f+1 replicas answered, if they did
+ * @param accepted the reply on which f+1 replicas agreed, if there is one
  */
 public record ReplicaFault(
         Kind kind,
@@ -23,27 +24,30 @@ public record ReplicaFault(
         ByteString evidence,
         List<ByteString> contradictedBy,
         Optional<Reply> accepted) {
-    /** How much the signed answers prove to somebody who was not there. */
+    /** The kinds of faults. They differ in how much they prove to a third party. */
     public enum Kind {
-        /** The replies name one batch and differ: proof for anybody. */
+        /** Two replies name the same batch and differ. That is proof for anybody. */
         CONTRADICTS_ITS_BATCH,
         /**
          * The replica omitted a batch that others signed, and reports another result for the operation. Only
          * the client knows the order of the replies, and that the operation is the same.
          */
         LEFT_OUT_A_BATCH,
-        /** Bytes that are no answer, or a batch that cannot be: proof by itself, since no correct replica signs such a thing. */
+        /** The replica signed a malformed reply or an impossible batch. That is proof by itself. */
         SIGNED_NONSENSE,
         /**
-         * An answer to another client, to operations that were never asked for, or with another number of results than there were
-         * operations: only the client knows what was asked, and where the answer went.
+         * The replica answered another client, answered operations that were never sent, or gave the wrong number of
+         * results. Only the client knows what it sent and received.
          */
         ANSWERED_SOMETHING_ELSE,
-        /** Two votes for different batches at one place in the order: proof by itself. */
+        /** The replica voted for two different batches in one slot. That is proof by itself. */
         VOTED_TWICE,
-        /** As leader it proposed a command that its client has not signed: proof by itself. */
+        /** As leader, the replica proposed a command that its client has not signed. That is proof by itself. */
         PROPOSED_A_FORGERY,
-        /** It accepted a batch, and denied that in a later leader change: proof by itself. Only an audit of folders finds it. */
+        /**
+         * The replica accepted a batch, and denied that in a later leader change. That is proof by itself. Only an
+         * audit of folders finds it.
+         */
         HID_A_LOCK
     }
 
@@ -67,7 +71,7 @@ public record ReplicaFault(
         this(kind, replica, Optional.empty(), evidence, List.of(), Optional.empty());
     }
 
-    /** Whether the signed answers alone convince anybody. */
+    /** Whether the signed bytes alone convince a third party. */
     public boolean isProof() {
         return kind != Kind.LEFT_OUT_A_BATCH && kind != Kind.ANSWERED_SOMETHING_ELSE;
     }

@@ -5,22 +5,25 @@ package org.kingcobra.bft;
  * {@code org.kingcobra.bft.metrics.ReplicaMeters} binds them to Micrometer.
  */
 public interface ReplicaMetrics {
-    /** Its seat in the group. */
+    /** The replica's id. */
     int replica();
 
+    /** The replica's health now. */
     Health health();
 
+    /** The value of a counter, since the process started. */
     long count(Count count);
 
-    /** At most about a second old while the replica is live. */
+    /** The current value of a gauge. It is at most about a second old while the replica is live. */
     long level(Level level);
 
+    /** How often a peer has shown this misbehaviour, since the process started. */
     long count(int peer, Conduct conduct);
 
-    /** Adds a listener for good. Phases are timed only if there is one. */
+    /** Adds a listener, which cannot be removed. Phases are timed only if there is a listener. */
     void listen(MetricsListener listener);
 
-    /** How the replica stands. The first that applies counts. */
+    /** The replica's health. The first constant that applies counts. */
     enum Health {
         /** It was closed, or has failed. */
         STOPPED,
@@ -30,7 +33,7 @@ public interface ReplicaMetrics {
         STUCK,
         /** Its thread has not finished a turn for five seconds. */
         BUSY,
-        /** Its log has no room. It goes on by itself when there is some. */
+        /** Its disk has no space for the log. It resumes by itself when space is free. */
         DISK_FULL,
         /** Its own history has no quorum, because too many voters are in another. */
         OTHER_HISTORY,
@@ -42,7 +45,7 @@ public interface ReplicaMetrics {
         NO_QUORUM,
         /** It lacks batches that f+1 replicas had executed five seconds ago, or files of its archive. */
         LAGGING,
-        /** It is new or amnesiac, and the group has not seated it yet. */
+        /** It is new or amnesiac, and the group has not admitted it as a voter yet. */
         NOT_VOTING,
         /** It votes, but withholds its clock: the reading is so far ahead of agreed time that the jump needs consent. */
         CLOCK_AHEAD,
@@ -55,14 +58,14 @@ public interface ReplicaMetrics {
         }
     }
 
-    /** What only grows while the process runs. */
+    /** Counters, which only grow while the process runs. */
     enum Count {
         BATCHES,
         ENVELOPES,
         BUSY_ANSWERS,
         /** Leaders that were replaced because this replica suspected them of a fault. A healthy group has none. */
         LEADER_CHANGES,
-        /** Leaders that were left without such a suspicion: at the end of their term, or at a planned stop. */
+        /** Leaders that handed over without such a suspicion: at the end of their term, or at a planned stop. */
         COMPLETED_TERMS,
         STATE_TRANSFERS,
         DIVERGENCES,
@@ -70,7 +73,7 @@ public interface ReplicaMetrics {
         DAMAGED_FILES
     }
 
-    /** What has a current value. */
+    /** Gauges, which have a current value. */
     enum Level {
         SEQUENCE,
         LEADER,
@@ -91,9 +94,9 @@ public interface ReplicaMetrics {
         REPLACEMENTS_LEFT
     }
 
-    /** What this replica holds against a peer. Only the first can convince others. */
+    /** The kinds of misbehaviour that this replica has seen of a peer. Only the first can convince others. */
     enum Conduct {
-        /** The peer signed what no correct replica signs. */
+        /** The peer signed something that no correct replica signs. */
         PROOF,
         /** A message was malformed, or had an invalid signature or certificate. */
         INVALID_MESSAGE,
@@ -101,7 +104,7 @@ public interface ReplicaMetrics {
         SUSPICION
     }
 
-    /** What is timed. */
+    /** The timed phases of a batch. */
     enum Phase {
         /** From a proposal until this replica sends its ACCEPT. */
         WRITE,
@@ -112,11 +115,12 @@ public interface ReplicaMetrics {
         SYNC
     }
 
-    /** Called on the replica's threads. It must neither block nor throw. */
+    /** Receives measurements. The replica's threads call it, so it must neither block nor throw. */
     interface MetricsListener {
+        /** Reports the duration of one phase, in microseconds. */
         void phaseEnded(Phase phase, long micros);
 
-        /** At least once for each peer, including those known before. */
+        /** Announces a peer. It is called at least once for each peer, including those known before. */
         void peerKnown(int peer);
     }
 }

@@ -8,11 +8,12 @@ import com.google.protobuf.ByteString;
 /**
  * The result of a command.
  *
- * @param effective whether its effects stand; a refused command has none
+ * @param effective whether its changes remain; a refused command has none
  * @param status a {@link Status#code()}; 0 is done
- * @param result for the client to decode
+ * @param result the bytes for the client to decode
  */
 public record Reply(boolean effective, int status, ByteString result) {
+    /** A success with an empty result. */
     public static final Reply DONE = done(ByteString.EMPTY);
 
     private static final int SHOWN_CHARACTERS_MAX = 500;
@@ -21,20 +22,30 @@ public record Reply(boolean effective, int status, ByteString result) {
         requireNonNull(result, "expected a result, perhaps an empty one");
     }
 
+    /** A success with this result. */
     public static Reply done(ByteString result) {
         return new Reply(true, CoreStatus.DONE.code(), result);
     }
 
+    /** A success whose result is this text in UTF-8. */
     public static Reply done(String result) {
         return done(ByteString.copyFromUtf8(result));
     }
 
-    /** The command took effect and ended in a way that its caller must see, such as evidence that was recorded. */
+    /**
+     * The command took effect, but with a status that its caller must see, such as recorded evidence.
+     *
+     * @throws IllegalArgumentException if a service's status has a code below {@link Status#FIRST_SERVICE_CODE}
+     */
     public static Reply ended(Status status, ByteString result) {
         return new Reply(true, codeOf(status), result);
     }
 
-    /** The command has no effect whatever, in any service. */
+    /**
+     * A refusal: the command has no effect in any service.
+     *
+     * @throws IllegalArgumentException if a service's status has a code below {@link Status#FIRST_SERVICE_CODE}
+     */
     public static Reply refused(Status status) {
         return new Reply(false, codeOf(status), ByteString.EMPTY);
     }
@@ -44,7 +55,7 @@ public record Reply(boolean effective, int status, ByteString result) {
         return new Reply(false, codeOf(status), ByteString.copyFromUtf8(expected));
     }
 
-    /** A client would take a lower code for one of the host's, and 0 for success. */
+    /** A client would mistake a lower code for a {@link CoreStatus}, and 0 for success. */
     private static int codeOf(Status status) {
         checkArgument(
                 status.code() >= Status.FIRST_SERVICE_CODE || status instanceof CoreStatus,
@@ -55,7 +66,7 @@ public record Reply(boolean effective, int status, ByteString result) {
         return status.code();
     }
 
-    /** Refuses bytes that do not decode; {@code expected} says what would have. */
+    /** Refuses a payload that does not decode. The text describes the expected form. */
     public static Reply malformed(String expected) {
         return refused(CoreStatus.MALFORMED_COMMAND, expected);
     }
@@ -67,15 +78,17 @@ public record Reply(boolean effective, int status, ByteString result) {
                 : Statuses.matches(Statuses.of(this), expected);
     }
 
+    /** Whether the status is {@link CoreStatus#DONE}. */
     public boolean isDone() {
         return is(CoreStatus.DONE);
     }
 
+    /** The result as UTF-8 text. */
     public String text() {
         return result.toStringUtf8();
     }
 
-    /** What the status is called, such as {@code QUEUE_FULL}; {@link Statuses} says which names are known. */
+    /** The name of the status, such as {@code QUEUE_FULL}; {@link Statuses} says which names are known. */
     public String statusName() {
         return Statuses.of(this).name();
     }
@@ -83,7 +96,7 @@ public record Reply(boolean effective, int status, ByteString result) {
     /**
      * This reply, if the command was done.
      *
-     * @throws CommandFailedException if it ended in any other way, with effect or without; it names the status
+     * @throws CommandFailedException if it has any other status, with or without effect
      */
     public Reply orThrow() {
         if (!isDone()) {
@@ -102,7 +115,10 @@ public record Reply(boolean effective, int status, ByteString result) {
         return statusName() + ", " + effect + (shown.isEmpty() ? "" : ": " + shown);
     }
 
-    /** A command was refused, or ended in another way than was asked for; the message names the status and what the service says of it. */
+    /**
+     * A command was refused, or ended with another status than {@code DONE}. The message has the status and the
+     * service's explanation.
+     */
     public static final class CommandFailedException extends RuntimeException {
         private final transient Reply reply;
 
@@ -111,6 +127,7 @@ public record Reply(boolean effective, int status, ByteString result) {
             this.reply = reply;
         }
 
+        /** The reply that caused this exception. */
         public Reply reply() {
             return reply;
         }

@@ -5,6 +5,7 @@ public final class ResultForgottenException extends ClientException {
     private final transient OperationId operation;
     private final boolean effective;
 
+    /** Creates the exception for an operation that was executed with or without effect. */
     public ResultForgottenException(OperationId operation, boolean effective) {
         super("operation " + operation.number() + " was executed " + (effective ? "with" : "without")
                 + " effect, but its result is no longer kept");
@@ -12,11 +13,12 @@ public final class ResultForgottenException extends ClientException {
         this.effective = effective;
     }
 
+    /** The id of the executed operation. */
     public OperationId operation() {
         return operation;
     }
 
-    /** Whether it took effect. */
+    /** Whether the operation took effect. */
     public boolean effective() {
         return effective;
     }

@@ -5,10 +5,11 @@ import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * A replicated service whose state lives in the {@link org.kingcobra.bft.state.StateSpace} that its {@link Mount} gave it:
- * snapshots, state roots and the undoing of refused commands follow from that. The rules of {@link StateMachine} hold, with one
- * difference: a command that is refused, or at which a service throws, leaves no trace in any space. Keep no state in
- * a field or in a mutable value within a collection, because it cannot be undone.
+ * A replicated service whose state lives in the {@link org.kingcobra.bft.state.StateSpace} of its {@link Mount}. The
+ * space provides snapshots and state roots, and undoes refused commands.
+ *
+ * <p>The rules of {@link StateMachine} apply, with one difference: a command that is refused or throws leaves no trace
+ * in any space. Keep no state in a field, or in a mutable value within a collection, because that cannot be undone.
  */
 public interface Service {
     /**
@@ -23,24 +24,25 @@ public interface Service {
     Reply apply(Ordered command, Context context);
 
     /**
-     * Handles an event that a service mounted below emitted. An answer that is not {@link Reply#effective()} refuses the
-     * whole command, and every service is as it was before.
+     * Handles an event that a service mounted below emitted. An answer that is not {@link Reply#effective()} refuses
+     * the whole command, and undoes it in every service.
      */
     default Reply on(DomainEvent event, Ordered cause, Context context) {
         return Reply.DONE;
     }
 
     /**
-     * Agreed time advanced to {@code cause.agreedTimeMicros()}, by the ordered command that is the cause: the place for what
-     * falls due (deadlines, reaping). Work is to be bounded; what is left over waits for the next call. It stands or falls by
-     * itself: where it throws, or a service above refuses what it emits, its changes are undone, the failure is logged, and agreed
-     * time goes on.
+     * Is called when a clock reading has advanced agreed time to {@code cause.agreedTimeMicros()}. Handle deadlines and
+     * expiry here. Bound the work, and leave the rest for the next call.
+     *
+     * <p>Each call is atomic. If it throws, or a service above refuses one of its events, its changes are undone and
+     * the failure is logged. Agreed time still advances.
      */
     default void onTime(Ordered cause, Context context) {}
 
     /**
-     * What a client holds here, in this service's units. A {@link org.kingcobra.bft.membership.ClientPolicy} may ask for
-     * each envelope, so this must be one lookup. If it throws, the client has no deposit.
+     * A client's deposit, in this service's units. A {@link org.kingcobra.bft.membership.ClientPolicy} may ask for each
+     * envelope, so this must be one lookup. If it throws, the client has no deposit.
      */
     default long deposit(ClientId client) {
         return 0;

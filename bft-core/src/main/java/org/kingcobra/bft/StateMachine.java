@@ -3,17 +3,17 @@ package org.kingcobra.bft;
 import com.google.protobuf.ByteString;
 
 /**
- * The least a replicated service must be: a deterministic state that commands change one at a time. Equal states and equal
- * commands must give equal states and equal replies: no clock, randomness, threads, files or {@code HashMap} order inside; time is
- * {@link Ordered#agreedTimeMicros()}. One thread calls at a time.
+ * The simplest replicated service: a deterministic state that commands change one at a time. Equal states and equal
+ * commands must give equal states and equal replies. So use no clock, randomness, threads, files or {@code HashMap}
+ * order. The time is {@link Ordered#agreedTimeMicros()}. One thread calls at a time.
  *
- * <p>A refusal must leave the state as it was. An exception is a bug. Every replica logs it and goes on. The reply is
- * {@link CoreStatus#SERVICE_FAILED} with the name of the exception's class, or {@code java.lang.Error} for every error. Changes that the
- * state machine had made before the exception stand. To have changes taken back, or to compose with other services, implement
+ * <p>A refusal must leave the state as it was. An exception is a bug: every replica logs it and continues. The reply is
+ * {@link CoreStatus#SERVICE_FAILED} with the name of the exception's class, or {@code java.lang.Error} for every error.
+ * Changes from before the exception remain. To have changes undone, or to compose with other services, implement
  * {@link Service}.
  *
- * <p>Bound your recursion by the length of the command: the stack holds a simple call for each byte of it. Deeper recursion may
- * overflow at some replicas only, since compiled calls take less stack than interpreted ones.
+ * <p>Bound your recursion by the length of the command: the stack holds a simple call for each byte of it. Deeper
+ * recursion may overflow at some replicas only, since compiled calls take less stack than interpreted ones.
  */
 public interface StateMachine {
     /** Executes one command. It must answer every payload, and not throw. */
@@ -31,7 +31,7 @@ public interface StateMachine {
      */
     ByteString snapshot();
 
-    /** Replaces the state by one that {@link #snapshot()} gave. */
+    /** Replaces the state by one that {@link #snapshot()} returned. */
     void restore(ByteString snapshot);
 
     /**

@@ -1,12 +1,13 @@
 package org.kingcobra.bft;
 
-/** Why a command was refused, or how it ended: implemented by one enum a service, its constants sentences. */
+/** The reason why a command was refused, or the way in which it ended. Each service implements this with one enum. */
 public interface Status {
-    /** Codes below this one are the host's own. {@link Reply} rejects a service's status with such a code. */
+    /** Codes below this one belong to {@link CoreStatus}. {@link Reply} rejects a service's status with such a code. */
     int FIRST_SERVICE_CODE = 100;
 
-    /** Stable on the wire, unique within the service. */
+    /** The status on the wire. It never changes, and is unique within the service. */
     int code();
 
+    /** The name of the enum constant. */
     String name();
 }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * does not know. Services list their statuses as a {@link Catalogue}, under {@code META-INF/services}.
  */
 public final class Statuses {
-    /** The statuses of one service. Where two have one code, it names the first. */
+    /** The statuses of one service. If two have the same code, the first one names it. */
     public interface Catalogue {
         List<Status> statuses();
     }
@@ -52,7 +52,7 @@ public final class Statuses {
 
     private Statuses() {}
 
-    /** The status of a reply, whichever service gave it; one without a name of its own where none is known. */
+    /** The status of a reply of any service. An unknown code gets the name {@code STATUS_} and its number. */
     public static Status of(Reply reply) {
         if (reply.status() == CoreStatus.REFUSED.code()) {
             return new Named(
@@ -62,7 +62,11 @@ public final class Statuses {
         return known == null ? new Unnamed(reply.status()) : known;
     }
 
-    /** The status under which a constant travels: its own code if it has one, else its name. */
+    /**
+     * The status under which a constant travels: its own code if it has one, else its name.
+     *
+     * @throws IllegalArgumentException if its code is that of {@code DONE}, or is reserved for {@link CoreStatus}
+     */
     public static Status of(Enum<?> reason) {
         if (!(reason instanceof Status coded)) {
             return new Named(reason.name());

@@ -55,6 +55,7 @@ public final class GroupAuthority {
         this(client, USUAL_TIMEOUT);
     }
 
+    /** As {@link #GroupAuthority(Client)}, with another timeout for each change. */
     public GroupAuthority(Client client, Duration timeout) {
         this(client, timeout, OptionalLong.empty());
     }
@@ -73,14 +74,20 @@ public final class GroupAuthority {
         return new GroupAuthority(client, timeout, OptionalLong.of(configuration));
     }
 
-    /** Gives a free seat to a learner. The group makes it a voter when it has caught up: see {@link #awaitVoting}. */
+    /**
+     * Adds a learner under a free replica id. The group makes it a voter when it has caught up: see
+     * {@link #awaitVoting}.
+     *
+     * @param address {@code host:port}
+     * @throws IllegalArgumentException if the key is not a valid Ed25519 public key
+     */
     public Configuration add(int replicaId, ClientId key, String address) {
         return change(AuthorityCommands.add(replicaId, usable(key), address));
     }
 
     /**
-     * Gives a free seat to a standby. It follows the group, and replaces a convicted voter by itself. Standbys with lower
-     * ids go first. {@link #remove} takes it off the list.
+     * Adds a standby under a free replica id. It follows the group, and replaces a convicted voter by itself. Standbys
+     * with lower ids go first. {@link #remove} takes it off the list.
      */
     public Configuration addStandby(int replicaId, ClientId key, String address) {
         return change(AuthorityCommands.addStandby(replicaId, usable(key), address));
@@ -101,10 +108,10 @@ public final class GroupAuthority {
     }
 
     /**
-     * Gives a seat to a key that the group has never used. The seat counts against f until its new holder has caught up.
+     * Gives a replica id to a key that the group has never used. The replica counts against f until it has caught up.
      * If too few other voters consent within the timeout, the replacement is withdrawn.
      *
-     * @param address empty keeps the seat's address
+     * @param address empty keeps the old address
      */
     public Configuration replace(int replicaId, ClientId key, String address) {
         long number = propose(AuthorityCommands.replace(replicaId, usable(key), address));
@@ -124,7 +131,7 @@ public final class GroupAuthority {
             throw e;
         }
         checkState(
-                changed.replicaIdOf(key) == replicaId, "the replacement of seat %s was withdrawn or undone", replicaId);
+                changed.replicaIdOf(key) == replicaId, "the replacement of replica %s was withdrawn or undone", replicaId);
         return changed;
     }
 
@@ -144,13 +151,13 @@ public final class GroupAuthority {
         order(AuthorityCommands.retract());
     }
 
-    /** Announces a seat's new {@code host:port}. */
+    /** Announces a replica's new {@code host:port}. */
     public Configuration move(int replicaId, String address) {
         return change(AuthorityCommands.move(replicaId, address));
     }
 
     /**
-     * Removes a seat. Let its replica run until it reports that it has retired.
+     * Removes a replica. Let it run until it reports that it has retired.
      *
      * @param mayLowerF whether the group may tolerate fewer faults afterwards
      */
@@ -158,7 +165,7 @@ public final class GroupAuthority {
         return change(AuthorityCommands.remove(replicaId, mayLowerF));
     }
 
-    /** Says which clients the group serves from now on. Others get {@link CoreStatus#CLIENT_NOT_PERMITTED}. */
+    /** Sets which clients the group serves from now on. Others get {@link CoreStatus#CLIENT_NOT_PERMITTED}. */
     public void serve(ClientPolicy policy) {
         order(AuthorityCommands.serve(policy));
     }
@@ -182,7 +189,7 @@ public final class GroupAuthority {
         order(AuthorityCommands.upgrade(tag, version));
     }
 
-    /** Waits until the seat's holder has caught up and votes. */
+    /** Waits until the replica has caught up and votes. */
     public Configuration awaitVoting(int replicaId) {
         return poll(
                         this::membershipStatus,
@@ -196,7 +203,7 @@ public final class GroupAuthority {
         return membershipStatus().configuration();
     }
 
-    /** The configuration in force and its vacant seats. Any client may ask. */
+    /** The configuration in force and the replicas that have not joined yet. Any client may ask. */
     public MembershipStatus membershipStatus() {
         return decode(MembershipStatus.CODEC, execute(AuthorityCommands.membershipStatus()));
     }

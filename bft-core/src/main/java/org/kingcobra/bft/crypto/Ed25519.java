@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The signature scheme of every client and replica: Ed25519, valid by one rule whatever the provider. Amazon
- * Corretto's provider does it where its native library loads (it verifies about twice as fast), BouncyCastle otherwise.
+ * The signature scheme of every client and replica. A signature is valid by the same rule on every provider. It uses
+ * Amazon Corretto's provider if its native library loads, which verifies about twice as fast. Otherwise it uses
+ * BouncyCastle.
  */
 public final class Ed25519 implements SignatureCheck {
     private static final long ADMITTED_KEYS_KEPT_MAX = 100_000;
@@ -37,7 +38,10 @@ public final class Ed25519 implements SignatureCheck {
         this.provider = provider;
     }
 
-    /** How many entries of this size a cache may hold: so many, or what fits into a small share of the heap. */
+    /**
+     * The capacity of a cache with entries of this size: {@code most}, or fewer if those exceed a small share of the
+     * heap.
+     */
     static long keptWithinHeap(long most, int entryBytes) {
         return Math.min(most, Runtime.getRuntime().maxMemory() / HEAP_SHARES / entryBytes);
     }
@@ -62,7 +66,7 @@ public final class Ed25519 implements SignatureCheck {
         return scheme;
     }
 
-    /** Which provider does the arithmetic, for the log. */
+    /** The name of the provider, for the log. */
     public String providerName() {
         return provider.name();
     }
@@ -81,7 +85,7 @@ public final class Ed25519 implements SignatureCheck {
                 && provider.verify(signer.key().toByteArray(), message.toByteArray(), signed);
     }
 
-    /** Whether the key is canonical and of prime order, so that it may be anybody's. */
+    /** Whether the key is canonical and of prime order, so that it may belong to a client or replica. */
     public boolean admits(ClientId key) {
         Boolean known = admitted.getIfPresent(key);
         if (known == null) {
@@ -101,7 +105,7 @@ public final class Ed25519 implements SignatureCheck {
         return key;
     }
 
-    /** Corretto's provider is optional: found by name, so that nothing breaks where its jar or its native library is missing. */
+    /** Corretto's provider is optional. It is found by name, so that a missing jar or native library breaks nothing. */
     static Optional<SignatureProvider> correttoProvider() {
         try {
             Field instance = Class.forName(CORRETTO).getField("INSTANCE");

@@ -24,15 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A provider behind the Java Cryptography Architecture whose verifier is cofactorless: Amazon Corretto's and the JDK's. For each
- * key the object that signs or verifies with it is kept, since parsing the key, and translating it for Corretto's each time that
- * it is set, costs more than the signature.
+ * A JCA provider with a cofactorless verifier: Amazon Corretto's or the JDK's. It caches initialized signature objects
+ * for each key, because parsing and setting a key costs more than a signature.
  */
 final class JcaProvider implements SignatureProvider {
     private static final Logger LOG = LoggerFactory.getLogger(JcaProvider.class);
     private static final long KEYS_KEPT_MAX = 10_000;
 
-    /** What the objects for one key take, measured with Corretto's. */
+    /** The memory of the objects for one key, measured with Corretto's provider. */
     private static final int KEY_BYTES = 1_400;
 
     /** DER of an Ed25519 public key up to its 32 bytes (RFC 8410). */
@@ -66,7 +65,7 @@ final class JcaProvider implements SignatureProvider {
                 : KeyFactory.getInstance("EdDSA", provider);
     }
 
-    /** The provider, if it has Ed25519 and a signature that it makes is one that it accepts. */
+    /** The provider, if it has Ed25519 and accepts its own signatures. */
     static Optional<SignatureProvider> of(String name, Provider provider) {
         try {
             JcaProvider candidate = new JcaProvider(name, provider);
@@ -96,7 +95,7 @@ final class JcaProvider implements SignatureProvider {
                 return verifier.verify(signature);
             });
         } catch (SignatureException e) {
-            return false; // how a provider says that the bytes are no signature at all
+            return false; // That is how a provider refuses a malformed signature.
         } catch (GeneralSecurityException | ExecutionException | UncheckedExecutionException e) {
             throw new IllegalStateException(name + " cannot verify with a key of prime order", e);
         }
@@ -138,7 +137,7 @@ final class JcaProvider implements SignatureProvider {
             this.key = key;
         }
 
-        /** An object that was used in vain is not kept: what remains in it is up to its provider. */
+        /** An object that has thrown is not reused, because its state is then undefined. */
         <T> T use(Use<T> use) throws GeneralSecurityException {
             Signature signature = idle.poll();
             if (signature == null) {

@@ -52,7 +52,7 @@ import org.kingcobra.bft.model.Identity;
  * tools can read them, and files that other tools made of an Ed25519 key are read here.
  */
 public final class KeyFiles {
-    /** The largest file that is taken for a key file. */
+    /** The size of the largest key file that is read. */
     static final int FILE_BYTES_MAX = 64 << 10;
 
     /**
@@ -71,7 +71,12 @@ public final class KeyFiles {
 
     private KeyFiles() {}
 
-    /** Writes a new file that only its owner may read; an existing file is left as it is and refused. */
+    /**
+     * Writes a new file that only its owner may read.
+     *
+     * @throws KeyFileException if the file exists or cannot be written
+     * @throws IllegalArgumentException if the password is empty, or the identity's private key is not in this process
+     */
     public static void write(Path file, Identity identity, char[] password) throws KeyFileException {
         checkArgument(password.length > 0, "expected a password");
         checkArgument(identity instanceof SigningKey, "expected an identity whose private key is here");
@@ -87,9 +92,10 @@ public final class KeyFiles {
     }
 
     /**
-     * The identity in a file, checked: its key is Ed25519, and its certificate, if it has one, is of that key.
+     * Reads the identity in a file. Its key must be Ed25519, and its certificate, if there is one, must match that key.
      *
      * @param password may be empty
+     * @throws KeyFileException if the file is missing or damaged, or the password is wrong
      */
     public static Identity read(Path file, char[] password) throws KeyFileException {
         KeyStore store = load(file, password);
@@ -141,7 +147,7 @@ public final class KeyFiles {
         }
     }
 
-    /** The certificate that an identity gives itself: PKCS#12 keeps a key beside one. */
+    /** A self-signed certificate, because PKCS#12 stores each key with one. */
     static X509CertificateHolder selfSigned(SigningKey identity) throws OperatorCreationException {
         byte[] key = identity.id().key().toByteArray();
         X500Name name = new X500Name("CN=" + identity.id().abbreviated());

@@ -4,7 +4,7 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /** One implementation of Ed25519 under the rule of {@link SignatureRule}. Safe for use from many threads. */
 interface SignatureProvider {
-    /** As the log names it. */
+    /** The provider's name, for the log. */
     String name();
 
     /**
@@ -17,8 +17,8 @@ interface SignatureProvider {
     byte[] sign(byte[] seed, byte[] message);
 
     /**
-     * BouncyCastle's own arithmetic. Its verifier multiplies by the cofactor, as RFC 8032 leaves it free to; the others do not. With R
-     * and A of prime order both equations agree, so R is checked as well.
+     * BouncyCastle's own arithmetic. Its verifier multiplies by the cofactor, which RFC 8032 allows; the others do not.
+     * With R and A of prime order both equations agree, so R is checked as well.
      */
     final class BouncyCastleProvider implements SignatureProvider {
         @Override

@@ -3,8 +3,8 @@ package org.kingcobra.bft.crypto;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * What every provider must agree on before it is asked (docs/PROTOCOL.md, rule 3): S below the group order, R and A
- * canonical encodings of points, A of prime order. Pure arithmetic on the bytes.
+ * The checks that precede every provider's own (docs/PROTOCOL.md, rule 3): S below the group order, R and A canonical
+ * encodings of points, A of prime order. Pure arithmetic on the bytes.
  */
 final class SignatureRule {
     static final int SIGNATURE_BYTES = 64;
@@ -23,7 +23,7 @@ final class SignatureRule {
 
     private SignatureRule() {}
 
-    /** Whether the key may ever be bound to anybody: canonical and of prime order. Costs a scalar multiplication. */
+    /** Whether the key is acceptable: canonical and of prime order. Costs a scalar multiplication. */
     static boolean admitsKey(byte[] key) {
         return key.length == KEY_BYTES && isPrimeOrderPoint(key, 0);
     }

@@ -1,6 +1,6 @@
 /**
- * Keys, signatures and the one rule by which a signature is valid on every provider (docs/PROTOCOL.md, rule 3). Files
- * are touched in {@code KeyFiles} only. Open {@link org.kingcobra.bft.crypto.Ed25519} first.
+ * Keys, signatures and the one rule by which a signature is valid on every provider (docs/PROTOCOL.md, rule 3). Only
+ * {@code KeyFiles} accesses files. Open {@link org.kingcobra.bft.crypto.Ed25519} first.
  */
 @NullMarked
 package org.kingcobra.bft.crypto;

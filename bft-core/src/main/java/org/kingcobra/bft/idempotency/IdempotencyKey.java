@@ -16,10 +16,16 @@ import org.kingcobra.bft.model.Digest;
 public record IdempotencyKey(String id, Digest fingerprint, long firstSentMicros) {
     private static final Pattern ID = Pattern.compile("[!-~]{1,128}");
 
+    /**
+     * Checks the id.
+     *
+     * @throws IllegalArgumentException unless {@link #isId} accepts it
+     */
     public IdempotencyKey {
         checkArgument(isId(id), "expected an id of 1 to 128 printable ASCII characters without spaces");
     }
 
+    /** Whether the text has 1 to 128 printable ASCII characters without spaces. */
     public static boolean isId(String text) {
         return ID.matcher(text).matches();
     }

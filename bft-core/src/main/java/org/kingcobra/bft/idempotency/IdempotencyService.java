@@ -31,12 +31,15 @@ import org.kingcobra.bft.service.Services;
  */
 @Namespace(IdempotencyService.NAME)
 public final class IdempotencyService {
+    /** The tag of the service's mount. */
     public static final int TAG = 9;
+    /** The name of the service's mount. */
     public static final String NAME = "idempotency";
+    /** The most keys that may use request ids. */
     public static final int KEYS_MAX = 16;
-    /** Ids that are remembered for each key: the newest. */
+    /** The number of ids that are remembered for each key. The oldest are forgotten first. */
     public static final int IDS_PER_KEY = 16_384;
-    /** Of a note, and of a note and a result together. A longer result is returned once and not kept. */
+    /** The most bytes of a note and a result together. A longer result is returned once and not kept. */
     public static final int OUTCOME_BYTES_MAX = 256;
 
     private static final int DELETIONS_PER_COMMAND = 2_048;
@@ -146,7 +149,7 @@ public final class IdempotencyService {
         return mount(authority, permitted, IDS_PER_KEY);
     }
 
-    /** With a shorter history: 1 to {@value #IDS_PER_KEY} ids for each key. */
+    /** As {@link #mount(ClientId, List)}, with a shorter history: 1 to {@value #IDS_PER_KEY} ids for each key. */
     public static Mount mount(ClientId authority, List<ClientId> permitted, int idsPerKey) {
         checkArgument(permitted.size() <= KEYS_MAX, "expected at most %s keys, got %s", KEYS_MAX, permitted.size());
         checkArgument(

@@ -17,6 +17,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param threshold from 1 to the number of keys
  */
 public record Authority(List<ClientId> keys, int threshold) {
+    /** The most keys of an authority. */
     public static final int KEYS_MAX = 16;
 
     /** Throws {@link IllegalArgumentException} if a key is repeated, or a number is out of range. */
@@ -40,6 +41,7 @@ public record Authority(List<ClientId> keys, int threshold) {
         return new Authority(List.of(key), 1);
     }
 
+    /** Whether the key is one of the authority's. */
     public boolean includes(ClientId key) {
         return keys.contains(key);
     }

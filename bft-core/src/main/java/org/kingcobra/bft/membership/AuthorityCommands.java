@@ -14,7 +14,7 @@ import org.kingcobra.bft.state.Codec;
 
 /** The payloads of a group's authority, for service {@link #TAG}. {@code GroupAuthority} submits and explains them. */
 public final class AuthorityCommands {
-    /** The tag of the host itself. */
+    /** The tag of the commands that the library executes itself. */
     public static final int TAG = 0;
 
     /** The longest reason for lifting a conviction, in UTF-8. */
@@ -26,9 +26,10 @@ public final class AuthorityCommands {
      * The answer to {@link #membershipStatus()}.
      *
      * @param configuration the one in force
-     * @param vacant seats whose holder has not joined yet, ascending
+     * @param vacant the ids of the replicas that have not joined yet, ascending
      */
     public record MembershipStatus(Configuration configuration, List<Integer> vacant) {
+        /** Decodes the result of the reply. */
         public static final Codec<MembershipStatus> CODEC = Codec.message(
                 MembershipStatusProto.parser(),
                 membershipStatus -> MembershipStatusProto.newBuilder()
@@ -42,7 +43,7 @@ public final class AuthorityCommands {
             vacant = ImmutableList.copyOf(vacant);
         }
 
-        /** Whether the seat's holder has joined, and its votes count. */
+        /** Whether the replica has joined, and its votes count. */
         public boolean isVoting(int replicaId) {
             return configuration.votes(replicaId) && !vacant.contains(replicaId);
         }
@@ -65,10 +66,12 @@ public final class AuthorityCommands {
         }
     }
 
+    /** Adds a learner under a free id. The address is {@code host:port}. */
     public static Command add(int replicaId, ClientId key, String address) {
         return encode(of(ReconfigureProto.Kind.ADD, replicaId).setKey(key.key()).setAddress(address));
     }
 
+    /** Adds a standby under a free id. The address is {@code host:port}. */
     public static Command addStandby(int replicaId, ClientId key, String address) {
         return encode(of(ReconfigureProto.Kind.ADD_STANDBY, replicaId)
                 .setKey(key.key())
@@ -86,23 +89,28 @@ public final class AuthorityCommands {
         return new Command(AuthorityCommandProto.newBuilder().setResume(true));
     }
 
+    /** Gives a replica id to a new key. An empty address keeps the old one. */
     public static Command replace(int replicaId, ClientId key, String address) {
         return encode(
                 of(ReconfigureProto.Kind.REPLACE, replicaId).setKey(key.key()).setAddress(address));
     }
 
+    /** Changes a replica's {@code host:port}. */
     public static Command move(int replicaId, String address) {
         return encode(of(ReconfigureProto.Kind.MOVE, replicaId).setAddress(address));
     }
 
+    /** Removes a replica. It is refused if the group would tolerate fewer faults, unless {@code mayLowerF} is set. */
     public static Command remove(int replicaId, boolean mayLowerF) {
         return encode(of(ReconfigureProto.Kind.REMOVE, replicaId).setMayLowerF(mayLowerF));
     }
 
+    /** Withdraws a replacement to which too few voters have consented. */
     public static Command withdraw() {
         return encode(of(ReconfigureProto.Kind.WITHDRAW, 0));
     }
 
+    /** Hands the group over to another authority. */
     public static Command transferTo(Authority next) {
         return new Command(AuthorityCommandProto.newBuilder().setAuthority(next.encode()));
     }
@@ -112,14 +120,17 @@ public final class AuthorityCommands {
         return new Command(AuthorityCommandProto.newBuilder().setRetract(true));
     }
 
+    /** Sets the client policy. */
     public static Command serve(ClientPolicy policy) {
         return new Command(AuthorityCommandProto.newBuilder().setClientPolicy(policy.encode()));
     }
 
+    /** Puts a client on the list of permitted clients. */
     public static Command permit(ClientId client) {
         return new Command(AuthorityCommandProto.newBuilder().setPermit(client.key()));
     }
 
+    /** Takes a client off the list of permitted clients. */
     public static Command revoke(ClientId client) {
         return new Command(AuthorityCommandProto.newBuilder().setRevoke(client.key()));
     }

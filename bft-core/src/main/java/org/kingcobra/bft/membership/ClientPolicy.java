@@ -9,8 +9,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 
 /**
- * Which clients a group serves (docs/reconfiguration.md). It always serves its authority, its replicas, the registrar
- * and the clients on its list.
+ * The rule for the clients that a group serves (docs/reconfiguration.md). It always serves its authority, its replicas,
+ * the registrar and the clients on its list.
  *
  * @param restricted false serves everybody
  * @param registrar may edit the list, as the authority may
@@ -18,12 +18,13 @@ import org.kingcobra.bft.state.Codec;
  * @param depositMin the least deposit, in the units of that service
  */
 public record ClientPolicy(boolean restricted, Optional<ClientId> registrar, int depositService, long depositMin) {
-    /** Everybody. Each group begins with this. */
+    /** Serves every client. Each group begins with this policy. */
     public static final ClientPolicy OPEN = new ClientPolicy(false, Optional.empty(), 0, 0);
 
-    /** The clients that the authority has permitted. */
+    /** Serves the clients that the authority has permitted. */
     public static final ClientPolicy LISTED = new ClientPolicy(true, Optional.empty(), 0, 0);
 
+    /** The policy's encoding in the replicated state. */
     public static final Codec<ClientPolicy> CODEC = Codec.message(
             ClientPolicyProto.parser(),
             ClientPolicy::encode,
@@ -35,6 +36,11 @@ public record ClientPolicy(boolean restricted, Optional<ClientId> registrar, int
                     encoded.getDepositService(),
                     encoded.getDepositMin()));
 
+    /**
+     * Checks the policy.
+     *
+     * @throws IllegalArgumentException unless the deposit's tag and minimum are both 0 or both positive
+     */
     public ClientPolicy {
         checkArgument(
                 depositService == 0 ? depositMin == 0 : depositService > 0 && depositMin > 0,
@@ -48,7 +54,10 @@ public record ClientPolicy(boolean restricted, Optional<ClientId> registrar, int
         return new ClientPolicy(true, Optional.of(registrar), 0, 0);
     }
 
-    /** Listed clients, and everybody for whom a service's {@code deposit} is at least so much. */
+    /**
+     * Serves listed clients, and every client whose {@code deposit} in a service is at least {@code least}, in that
+     * service's units.
+     */
     public static ClientPolicy withDeposit(int service, long least) {
         return new ClientPolicy(true, Optional.empty(), service, least);
     }

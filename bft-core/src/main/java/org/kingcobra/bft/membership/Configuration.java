@@ -19,19 +19,19 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * The key and address in each seat of a group, and its authority. Seat numbers are stable, so they may have gaps.
+ * The key and address of each replica of a group, and its authority. Replica ids are stable, so they may have gaps.
  * Immutable.
  */
 public final class Configuration {
-    /** A host name of 253 characters, a port, and some room. */
+    /** The longest address: a host name of 253 characters, a port, and a margin. */
     public static final int ADDRESS_CHARACTERS_MAX = 300;
 
     private static final CharMatcher ADDRESS_CHARACTERS = CharMatcher.inRange('!', '~');
 
     /**
-     * The replica in one seat.
+     * One replica of a configuration.
      *
-     * @param address {@code host:port}; empty if the deployment's own settings say where the seat is
+     * @param address {@code host:port}; empty if the deployment's own settings hold the address
      * @param votes false for a learner or a standby, which follows the group and counts towards no quorum
      * @param isStandby whether it waits to replace a convicted voter. A learner votes as soon as it has caught up
      */
@@ -41,10 +41,16 @@ public final class Configuration {
             this(key, address, votes, /* isStandby= */ false);
         }
 
+        /** A replica that waits to replace a convicted voter. */
         public static Member standby(ClientId key, String address) {
             return new Member(key, address, /* votes= */ false, /* isStandby= */ true);
         }
 
+        /**
+         * Checks the member.
+         *
+         * @throws IllegalArgumentException if a standby votes, or the address is too long or not visible ASCII
+         */
         public Member {
             checkArgument(!votes || !isStandby, "expected a standby that does not vote");
             checkArgument(
@@ -56,7 +62,7 @@ public final class Configuration {
 
     private final long number;
     private final ImmutableSortedMap<Integer, Member> members;
-    private final ImmutableMap<ClientId, Integer> seatsByKey;
+    private final ImmutableMap<ClientId, Integer> idsByKey;
     private final ImmutableList<Integer> voters;
     private final GroupSize size;
     private final Optional<Authority> authority;
@@ -67,7 +73,7 @@ public final class Configuration {
     /**
      * Checks and copies the members.
      *
-     * @throws IllegalArgumentException if a seat is out of range, two members share a key, or none votes
+     * @throws IllegalArgumentException if a replica id is out of range, two members share a key, or none votes
      */
     public Configuration(long number, Map<Integer, Member> members, Optional<Authority> authority) {
         this.authority = authority;
@@ -78,12 +84,12 @@ public final class Configuration {
         this.members.forEach((replicaId, holder) -> {
             checkArgument(
                     replicaId >= 0 && replicaId < GroupSize.MAX_REPLICAS,
-                    "expected a seat from 0 to %s, got %s",
+                    "expected a replica id from 0 to %s, got %s",
                     GroupSize.MAX_REPLICAS - 1,
                     replicaId);
             byKey.put(holder.key(), replicaId);
         });
-        this.seatsByKey = byKey.buildOrThrow();
+        this.idsByKey = byKey.buildOrThrow();
         this.voters = ImmutableList.copyOf(
                 Maps.filterValues(this.members, Member::votes).keySet());
         this.size = new GroupSize(voters.size());
@@ -91,7 +97,7 @@ public final class Configuration {
         this.members.forEach((replicaId, holder) -> byReplica[replicaId] = holder);
     }
 
-    /** Configuration 0 of a group without an authority: these keys vote in members 0 to n-1. */
+    /** Configuration 0 of a group without an authority: these keys vote as replicas 0 to n-1. */
     public static Configuration first(List<ClientId> replicas) {
         return first(replicas, List.of(), Optional.empty());
     }
@@ -103,7 +109,7 @@ public final class Configuration {
         return new Configuration(0, members, authority);
     }
 
-    /** Counts a group's configurations. The genesis is 0. */
+    /** The configuration's number. That of the genesis is 0. */
     public long number() {
         return number;
     }
@@ -118,27 +124,28 @@ public final class Configuration {
         return authority.isPresent() && authority.get().includes(key);
     }
 
-    /** Voters, learners and standbys. */
+    /** All voters, learners and standbys, by replica id. */
     public SortedMap<Integer, Member> members() {
         return members;
     }
 
-    /** The members that vote, ascending. */
+    /** The ids of the voters, ascending. */
     public List<Integer> voters() {
         return voters;
     }
 
-    /** n, f and Q of the voters. */
+    /** The size, fault bound and quorum of the group, counted by its voters. */
     public GroupSize size() {
         return size;
     }
 
-    /** The seat of a voter or learner; -1 for any other key. */
+    /** The id of the member with this key; -1 if there is none. */
     public int replicaIdOf(ClientId key) {
-        Integer replicaId = seatsByKey.get(key);
+        Integer replicaId = idsByKey.get(key);
         return replicaId == null ? -1 : replicaId;
     }
 
+    /** The member with this id; empty if there is none. */
     public Optional<Member> holder(int replicaId) {
         return Optional.ofNullable(find(replicaId));
     }
@@ -147,15 +154,18 @@ public final class Configuration {
         return replicaId >= 0 && replicaId < byReplica.length ? byReplica[replicaId] : null;
     }
 
+    /** The key of the member with this id; empty if there is none. */
     public Optional<ClientId> key(int replicaId) {
         return holder(replicaId).map(Member::key);
     }
 
+    /** Whether the id is that of a voter. */
     public boolean votes(int replicaId) {
         Member holder = find(replicaId);
         return holder != null && holder.votes();
     }
 
+    /** Whether the id is that of a standby. */
     public boolean isStandby(int replicaId) {
         Member holder = find(replicaId);
         return holder != null && holder.isStandby();
@@ -175,19 +185,19 @@ public final class Configuration {
         return next.voters().stream().filter(this::isStandby).findFirst();
     }
 
-    /** Whether the same key votes in this seat in both configurations. */
+    /** Whether the same key votes under this id in both configurations. */
     public boolean sharesVoter(Configuration other, int replicaId) {
         return votes(replicaId) && other.votes(replicaId) && key(replicaId).equals(other.key(replicaId));
     }
 
-    /** The next configuration, with this holder in one seat. */
+    /** The next configuration, with this member under one id. */
     public Configuration with(int replicaId, Member holder) {
         TreeMap<Integer, Member> changed = new TreeMap<>(members);
         changed.put(replicaId, holder);
         return new Configuration(number + 1, changed, authority);
     }
 
-    /** The next configuration, without one seat. */
+    /** The next configuration, without one replica. */
     public Configuration without(int replicaId) {
         return new Configuration(number + 1, Maps.filterKeys(members, other -> other != replicaId), authority);
     }
@@ -211,14 +221,14 @@ public final class Configuration {
 
     static Configuration decode(ConfigurationProto encoded) {
         ImmutableMap.Builder<Integer, Member> members = ImmutableMap.builder();
-        for (MemberProto replicaId : encoded.getMembersList()) {
+        for (MemberProto member : encoded.getMembersList()) {
             members.put(
-                    replicaId.getReplicaId(),
+                    member.getReplicaId(),
                     new Member(
-                            new ClientId(replicaId.getKey()),
-                            replicaId.getAddress(),
-                            replicaId.getVotes(),
-                            replicaId.getIsStandby()));
+                            new ClientId(member.getKey()),
+                            member.getAddress(),
+                            member.getVotes(),
+                            member.getIsStandby()));
         }
         return new Configuration(
                 encoded.getNumber(),

@@ -37,9 +37,10 @@ public final class ConfigurationChain {
     /**
      * A configuration and its endorsements.
      *
-     * @param signatures by seat of the configuration before
+     * @param signatures by replica id in the previous configuration
      */
     public record ChainLink(Configuration configuration, SortedMap<Integer, ByteString> signatures) {
+        /** The link's encoding in the replicated state. */
         public static final Codec<ChainLink> CODEC =
                 Codec.message(ChainLinkProto.parser(), ChainLink::encode, ChainLink::decode);
 
@@ -47,10 +48,12 @@ public final class ConfigurationChain {
             signatures = ImmutableSortedMap.copyOf(signatures);
         }
 
+        /** A link without endorsements. */
         public static ChainLink unsigned(Configuration configuration) {
             return new ChainLink(configuration, ImmutableSortedMap.of());
         }
 
+        /** A copy with one more endorsement, which is not verified here. */
         public ChainLink endorsedBy(int replicaId, ByteString signature) {
             TreeMap<Integer, ByteString> more = new TreeMap<>(signatures);
             more.put(replicaId, signature);
@@ -117,7 +120,7 @@ public final class ConfigurationChain {
         return links.get(links.size() - 1).configuration();
     }
 
-    /** Empty if the chain does not reach so far. */
+    /** The configuration with this number; empty if the chain lacks it. */
     public Optional<Configuration> numbered(long number) {
         return number >= 0 && number < links.size()
                 ? Optional.of(links.get((int) number).configuration())
@@ -129,12 +132,12 @@ public final class ConfigurationChain {
         return links.reverse().stream().map(ChainLink::configuration);
     }
 
-    /** The last configuration in which the key has a seat. */
+    /** The last configuration in which the key is a member. */
     public Optional<Configuration> lastWith(ClientId key) {
         return newestFirst().filter(known -> known.replicaIdOf(key) >= 0).findFirst();
     }
 
-    /** What voters sign to endorse a configuration. It covers the decoded fields, so no encoding matters. */
+    /** The digest that voters sign to endorse a configuration. It covers the decoded fields, so no encoding matters. */
     public Digest statement(Configuration next) {
         Digest.Hasher hasher = Digest.hasher().addSized(DOMAIN).add(group).add(next.number());
         List<ClientId> authorityKeys = next.authority().map(Authority::keys).orElse(List.of());
@@ -195,7 +198,11 @@ public final class ConfigurationChain {
         return trusting(proven);
     }
 
-    /** Appends links without checking their signatures. They must come from a verified state. */
+    /**
+     * Appends links without checking their signatures. They must come from a verified state.
+     *
+     * @throws IllegalArgumentException unless their numbers continue this chain
+     */
     public ConfigurationChain trusting(Collection<ChainLink> next) {
         long number = newest().number();
         for (ChainLink link : next) {

@@ -1,4 +1,4 @@
-/** Who sits in a group's seats, and the signed chain that leads there from the genesis (docs/reconfiguration.md). */
+/** The members of a group, and the signed chain of configurations from its genesis (docs/reconfiguration.md). */
 @NullMarked
 package org.kingcobra.bft.membership;
 

@@ -32,6 +32,7 @@ public final class ReplicaMeters implements MeterBinder {
     private final ReplicaMetrics metrics;
     private final Tags tags;
 
+    /** A binder for one replica's metrics. */
     public ReplicaMeters(ReplicaMetrics metrics) {
         this.metrics = metrics;
         tags = Tags.of("replica", Integer.toString(metrics.replica()));
@@ -88,7 +89,7 @@ public final class ReplicaMeters implements MeterBinder {
     private void bindPeer(MeterRegistry registry, int peer) {
         for (Conduct conduct : Conduct.values()) {
             FunctionCounter.builder("kingcobra.misbehaviour", metrics, replica -> replica.count(peer, conduct))
-                    .description("What this replica holds against a peer")
+                    .description("Misbehaviour that this replica has seen of a peer")
                     .tags(tags.and("peer", Integer.toString(peer), "kind", word(conduct)))
                     .register(registry);
         }
@@ -98,7 +99,7 @@ public final class ReplicaMeters implements MeterBinder {
         return switch (count) {
             case BATCHES -> "Batches executed";
             case ENVELOPES -> "Signed envelopes in those batches";
-            case BUSY_ANSWERS -> "Envelopes refused for lack of room";
+            case BUSY_ANSWERS -> "Envelopes refused for lack of capacity";
             case LEADER_CHANGES -> "Leaders that were replaced on suspicion of a fault";
             case COMPLETED_TERMS -> "Terms that ended with a regular hand-over";
             case STATE_TRANSFERS -> "States taken from peers";
@@ -110,8 +111,8 @@ public final class ReplicaMeters implements MeterBinder {
     private static String help(Level level) {
         return switch (level) {
             case SEQUENCE -> "The last executed batch";
-            case LEADER -> "The seat that this replica follows";
-            case VOTERS -> "Seats that vote";
+            case LEADER -> "The leader that this replica follows";
+            case VOTERS -> "Replicas that vote";
             case PENDING_ENVELOPES -> "Envelopes that are not ordered yet";
             case LAG_BATCHES -> "Batches by which f+1 replicas are ahead";
             case CLOCK_OFFSET_SECONDS -> "This replica's clock less agreed time";

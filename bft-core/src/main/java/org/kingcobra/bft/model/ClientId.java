@@ -8,17 +8,22 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.ByteStrings;
 
 /**
- * Who somebody is: their Ed25519 public key, 32 bytes. Everybody who can sign is one of these: participants, sensors, arbiters,
- * mints and replicas alike. Ordered by unsigned bytes.
+ * The Ed25519 public key of a signer, such as a client, a sensor or a replica. Ids are ordered by their unsigned bytes.
  */
 public record ClientId(ByteString key) implements Comparable<ClientId> {
+    /** The length of a key. */
     public static final int BYTES = 32;
 
+    /**
+     * Checks the length only.
+     *
+     * @throws IllegalArgumentException unless the key has {@link #BYTES} bytes
+     */
     public ClientId {
         checkArgument(key.size() == BYTES, "expected a public key of %s bytes, got %s", BYTES, key.size());
     }
 
-    /** The first eight hexadecimal digits, for people to tell identities apart. */
+    /** The first eight hexadecimal digits, for messages and logs. */
     public String abbreviated() {
         return HexFormat.of().formatHex(key.substring(0, 4).toByteArray());
     }
@@ -28,7 +33,10 @@ public record ClientId(ByteString key) implements Comparable<ClientId> {
         return ByteStrings.compare(key, other.key);
     }
 
-    /** Written out: all generated methods share one call site, which the compiler cannot inline. */
+    /**
+     * Written by hand, because all generated {@code equals} methods share one call site that the compiler cannot
+     * inline.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ClientId that && key.equals(that.key);

@@ -21,7 +21,7 @@ public record ClientInstance(ClientId client, long id) implements Comparable<Cli
         return byClient != 0 ? byClient : Long.compare(id, other.id);
     }
 
-    /** Written out, as in {@link ClientId}. */
+    /** Written by hand, as in {@link ClientId}. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ClientInstance that && id == that.id && client.equals(that.client);

@@ -5,25 +5,31 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.math.BigInteger;
 
 /**
- * Page's cumulative sum (Page 1954): a sequential test that notices when bad observations become more frequent than they may be.
+ * Page's cumulative sum (Page 1954): a sequential test that notices when bad observations become more frequent than
+ * they may be.
  *
- * <p>The record holds the test's constants, and the caller keeps one {@code int} score for each subject. A score starts at 0 and
- * counts sixteenths of a bit of evidence. The arithmetic is exact, so replicated code may use it.
+ * <p>The record holds the test's constants, and the caller keeps one {@code int} score for each subject. A score starts
+ * at 0 and counts sixteenths of a bit of evidence. The arithmetic is exact, so replicated code may use it.
  *
- * <p>Suppose that an honest observation is bad with a chance of at most p0, given any history. Then n observations raise a false
- * alarm with a chance of at most n / 2^thresholdBits, however often the score is looked at. Faults that come in runs break this
- * assumption.
+ * <p>Suppose that an honest observation is bad with a chance of at most p0, given any history. Then n observations
+ * raise a false alarm with a chance of at most n / 2^thresholdBits, however often the score is checked. Faults that
+ * come in runs break this assumption.
  *
  * @param up sixteenths of a bit that a bad observation adds; positive
  * @param down sixteenths of a bit that a good observation adds; negative
  * @param thresholdBits the evidence that raises an alarm, in whole bits, 1 to 1,000
  */
 public record Cusum(int up, int down, int thresholdBits) {
-    /** A score counts this many units for one bit. */
+    /** The units of a score that make one bit. */
     public static final int UNITS_PER_BIT = 16;
 
     private static final int THRESHOLD_BITS_MAX = 1_000;
 
+    /**
+     * Checks the constants.
+     *
+     * @throws IllegalArgumentException if one is outside its range
+     */
     public Cusum {
         checkArgument(up > 0 && down < 0, "expected up above 0 and down below 0, got %s and %s", up, down);
         checkArgument(
@@ -82,7 +88,7 @@ public record Cusum(int up, int down, int thresholdBits) {
     }
 
     /**
-     * The most that the chance of a false alarm can be, from 0 to 1, for display. Replicated state must not depend on it.
+     * An upper bound on the chance of a false alarm, from 0 to 1, for display. Replicated state must not depend on it.
      *
      * @param observations how many the subject has had; not negative
      */

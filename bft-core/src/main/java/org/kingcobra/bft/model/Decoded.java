@@ -3,10 +3,12 @@ package org.kingcobra.bft.model;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What bytes turned out to be: a value, or the reason why they are none. */
+/** The result of decoding untrusted bytes: a value, or the reason why they are invalid. */
 public sealed interface Decoded<T> {
+    /** The bytes held this value. */
     record Valid<T>(T value) implements Decoded<T> {}
 
+    /** The bytes were refused. The reason is for people. */
     record Invalid<T>(String reason) implements Decoded<T> {}
 
     static <T> Decoded<T> valid(T value) {
@@ -17,10 +19,12 @@ public sealed interface Decoded<T> {
         return new Invalid<>(reason);
     }
 
+    /** Applies the first function to the value, or the second to the reason. */
     default <R> R match(Function<T, R> valid, Function<String, R> invalid) {
         return this instanceof Valid<T> found ? valid.apply(found.value) : invalid.apply(((Invalid<T>) this).reason);
     }
 
+    /** The value; empty if the bytes were invalid. */
     default Optional<T> toOptional() {
         return match(Optional::of, reason -> Optional.empty());
     }

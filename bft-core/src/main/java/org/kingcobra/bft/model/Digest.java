@@ -15,15 +15,23 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.ByteStrings;
 import org.kingcobra.bft.internal.util.JdkProvider;
 
-/** A SHA-256. */
+/** A SHA-256 digest. Digests are ordered by their unsigned bytes. */
 public record Digest(ByteString bytes) implements Comparable<Digest> {
+    /** The length of a digest. */
     public static final int BYTES = 32;
+    /** The digest of 32 zero bytes, as a placeholder. It is not the hash of any known content. */
     public static final Digest ZERO = new Digest(ByteString.copyFrom(new byte[BYTES]));
 
+    /**
+     * Wraps a digest that was computed elsewhere.
+     *
+     * @throws IllegalArgumentException unless it has {@link #BYTES} bytes
+     */
     public Digest {
         checkArgument(bytes.size() == BYTES, "expected a SHA-256 of %s bytes, got %s", BYTES, bytes.size());
     }
 
+    /** Hashes the content. */
     public static Digest of(ByteString content) {
         MessageDigest sha256 = Hasher.copySha256();
         feed(content, sha256);
@@ -38,10 +46,12 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         }
     }
 
+    /** Hashes the content. */
     public static Digest of(byte[] content) {
         return hasher().add(content).digest();
     }
 
+    /** A new hasher, for content that comes in pieces. */
     public static Hasher hasher() {
         return new Hasher();
     }
@@ -55,7 +65,7 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         }
     }
 
-    /** The first eight hexadecimal digits, for people. */
+    /** The first eight hexadecimal digits, for messages and logs. */
     public String abbreviated() {
         return toString().substring(0, 8);
     }
@@ -65,7 +75,10 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         return ByteStrings.compare(bytes, other.bytes);
     }
 
-    /** Written out: all generated methods share one call site, which the compiler cannot inline. */
+    /**
+     * Written by hand, because all generated {@code equals} methods share one call site that the compiler cannot
+     * inline.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Digest that && bytes.equals(that.bytes);
@@ -81,7 +94,7 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         return HexFormat.of().formatHex(bytes.toByteArray());
     }
 
-    /** Feeds a SHA-256 piece by piece; a piece of variable length is to be preceded by its length. Starts afresh after a digest. */
+    /** Computes a digest piece by piece. Add a piece of variable length with {@link #addSized}. Not thread-safe. */
     public static final class Hasher {
         private static final MessageDigest UNUSED = newSha256();
 
@@ -89,19 +102,21 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         private static final int SMALL_BYTES = 128;
 
         private final MessageDigest sha256 = copySha256();
-        /** Small pieces are put together first: to hand one over costs more than to hash it. */
+        /** Small pieces are buffered, because a call to the digest costs more than hashing them. */
         private final byte[] small = new byte[SMALL_BYTES];
 
         private int smallBytes;
 
+        /** Adds the bytes, without their length. */
         public Hasher add(byte[] piece) {
             flushed().update(piece);
             return this;
         }
 
+        /** Adds the bytes, without their length. */
         public Hasher add(ByteString piece) {
             if (piece.size() <= SMALL_BYTES) {
-                makeRoom(piece.size());
+                flushUnlessFits(piece.size());
                 piece.copyTo(small, smallBytes);
                 smallBytes += piece.size();
                 return this;
@@ -110,46 +125,49 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
             return this;
         }
 
+        /** Adds the remaining bytes of the buffer, and consumes them. */
         public Hasher add(ByteBuffer piece) {
             flushed().update(piece);
             return this;
         }
 
-        private void makeRoom(int bytes) {
+        private void flushUnlessFits(int bytes) {
             if (smallBytes + bytes > SMALL_BYTES) {
                 flushed();
             }
         }
 
-        /** What was given so far has been handed over to this. */
+        /** The message digest, after the buffered bytes were passed to it. */
         private MessageDigest flushed() {
             sha256.update(small, 0, smallBytes);
             smallBytes = 0;
             return sha256;
         }
 
+        /** Adds the 32 bytes of a digest. */
         public Hasher add(Digest piece) {
             return add(piece.bytes);
         }
 
-        /** Eight bytes, most significant first. */
+        /** Adds eight bytes, most significant first. */
         public Hasher add(long number) {
-            makeRoom(Long.BYTES);
+            flushUnlessFits(Long.BYTES);
             LONGS.set(small, smallBytes, number);
             smallBytes += Long.BYTES;
             return this;
         }
 
-        /** The piece preceded by its length, so that no two sequences of pieces feed the same bytes. */
+        /** Adds the piece, preceded by its length, so that no two sequences of pieces feed the same bytes. */
         public Hasher addSized(ByteString piece) {
             return add(piece.size()).add(piece);
         }
 
+        /** The digest of all pieces so far. The hasher is empty again afterwards. */
         public Digest digest() {
             return new Digest(UnsafeByteOperations.unsafeWrap(flushed().digest()));
         }
 
-        /** A copy of an unused one: to look for a provider costs as much as to hash. */
+        /** Clones an unused instance, because a provider lookup costs as much as hashing. */
         private static MessageDigest copySha256() {
             try {
                 return (MessageDigest) UNUSED.clone();

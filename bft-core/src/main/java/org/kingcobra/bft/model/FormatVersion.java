@@ -14,6 +14,7 @@ public enum FormatVersion {
     /** Leaves out each digest that the reader can compute from the same message or record. */
     V2(2);
 
+    /** The version that this release writes by default. */
     public static final FormatVersion NEWEST = V2;
 
     private final int number;
@@ -36,7 +37,7 @@ public enum FormatVersion {
         return values()[number - 1];
     }
 
-    /** From 1. */
+    /** The version's number, from 1. */
     public int number() {
         return number;
     }

@@ -9,10 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a group is: a nonce that no other group has and the replicas' keys by seat. Its digest is the group's id, and every
- * signature in the group covers that.
+ * The origin of a group: a unique nonce, and the first replicas' keys by id. Its digest is the group's id, which every
+ * signature in the group covers. Immutable.
+ *
+ * <p>The constructors throw {@link IllegalArgumentException} if the nonce has the wrong length, a key has two roles, or
+ * the threshold does not fit the authority's keys.
  */
 public final class Genesis {
+    /** The length of the nonce. */
     public static final int NONCE_BYTES = 32;
 
     private final ByteString nonce;
@@ -115,19 +119,22 @@ public final class Genesis {
         return authorityThreshold;
     }
 
+    /** The random bytes that make the group's id unique. */
     public ByteString nonce() {
         return nonce;
     }
 
-    /** The replicas' keys, by seat. */
+    /** The keys of the first replicas, by id. */
     public List<ClientId> replicas() {
         return replicas;
     }
 
+    /** The size of the first configuration, without standbys. */
     public GroupSize size() {
         return new GroupSize(replicas.size());
     }
 
+    /** The digest of this genesis. */
     public Digest groupId() {
         return groupId;
     }

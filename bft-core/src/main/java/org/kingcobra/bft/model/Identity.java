@@ -2,8 +2,8 @@ package org.kingcobra.bft.model;
 
 import com.google.protobuf.ByteString;
 
-/** Somebody who can sign: a key pair whose public half is their {@link ClientId}. Safe for use from many threads. */
-public interface Identity {
+/** A signer: a key pair whose public key is its {@link ClientId}. Safe for use from many threads. */
+public interface Identity {    /** The public key. */
     ClientId id();
 
     /**

@@ -3,16 +3,16 @@ package org.kingcobra.bft.model;
 import com.google.common.collect.ImmutableSet;
 
 /**
- * Checks for the library's own bugs. Always on, unlike {@code assert}: a replica that crashes counts against f, one that goes
- * on with a wrong state corrupts the answer.
+ * Checks for the library's own bugs. Unlike {@code assert}, they are always on. A replica that stops only counts
+ * against f, but one that continues with a wrong state gives wrong answers.
  */
 public final class Invariants {
-    /** Longer chains of causes are not looked through. */
+    /** Longer chains of causes are not searched. */
     private static final int CAUSES_MAX = 32;
 
     /**
-     * What HotSpot and the Java library say of a length that no array or string can have. An equal command meets this at every replica,
-     * however large the heap is.
+     * The messages with which the JVM refuses a length that no array or string can have. The same command fails in this
+     * way at every replica, whatever its heap.
      */
     private static final ImmutableSet<String> IMPOSSIBLE_LENGTHS = ImmutableSet.of(
             "Requested array size exceeds VM limit",
@@ -44,9 +44,11 @@ public final class Invariants {
     }
 
     /**
-     * To be called with an exception or error of a service. If all replicas meet it alike, this returns and they go on. Too little memory,
-     * and other trouble of the virtual machine, is this replica's own, also as the cause of another exception. It is thrown on: the replica
-     * must stop, since others may have executed the command.
+     * Classifies an exception or error of a service. It returns if all replicas meet the failure alike, so that they
+     * can continue.
+     *
+     * @throws VirtualMachineError if that is the failure or one of its causes, such as a lack of memory. It is local to
+     *     this replica, which must stop, because others may have executed the command
      */
     public static void stopUnlessCommon(Throwable thrown) {
         Throwable cause = thrown;
@@ -63,8 +65,9 @@ public final class Invariants {
                 || (thrown instanceof OutOfMemoryError && IMPOSSIBLE_LENGTHS.contains(thrown.getMessage()));
     }
 
-    /** A bug in the replica itself was noticed before it could do harm; the replica must stop. */
+    /** An invariant of the replica does not hold, which is a bug. The replica must stop. */
     public static final class BrokenInvariantError extends Error {
+        /** Creates the error with a description of the broken invariant. */
         public BrokenInvariantError(String message) {
             super(message);
         }

@@ -1,14 +1,16 @@
 package org.kingcobra.bft.model;
 
-/** Everything that grows has a limit. All replicas of a group must have the same. */
+/**
+ * The fixed limits on sizes and counts. They are part of the protocol, so all replicas of a group must have the same.
+ */
 public final class Limits {
-    /** The largest envelope that is decoded. */
+    /** The size of the largest envelope that any group accepts. */
     public static final int ENVELOPE_BYTES_MAX = 4 << 20;
 
-    /** What an envelope of one operation holds beside the operation's payload, rounded up. */
+    /** The bytes of an envelope with one operation, beside the payload, rounded up. */
     public static final int ENVELOPE_OVERHEAD_BYTES = 512;
 
-    /** What each further operation adds to an envelope beside its payload, rounded up. */
+    /** The bytes that each further operation adds to an envelope, beside its payload, rounded up. */
     public static final int OPERATION_OVERHEAD_BYTES = 16;
 
     /** The largest envelope that a replica signs. Its largest command announces its services. */
@@ -23,7 +25,7 @@ public final class Limits {
     /** The most operations in one envelope. */
     public static final int ENVELOPE_OPERATIONS_MAX = 8_192;
 
-    /** How far beyond its floor a client may count (rule 16). */
+    /** How far a client's operation numbers may exceed its floor (docs/PROTOCOL.md, rule 16). */
     public static final int WINDOW_OPERATIONS = 1 << 14;
 
     /** The most instances of one key that a replica serves at the same time. */
@@ -35,40 +37,45 @@ public final class Limits {
     /** Memory for the windows of all instances of one key. A single instance never reaches it. */
     public static final int REMEMBERED_BYTES_PER_KEY = 24 << 20;
 
-    /** Results remembered for one instance; beyond, the oldest are forgotten until half of it is left. */
+    /**
+     * The bytes of results that are remembered for one instance. Beyond that, the oldest are dropped until half is
+     * left.
+     */
     public static final int RESULT_BYTES_PER_CLIENT = 16 << 20;
 
     /**
-     * By how much operation numbers may go up with each batch: far more than a client can have executed in one. So nobody can use up the
-     * numbers of others by leaving some out.
+     * The most that operation numbers may grow with each batch. It is far more than a batch can execute. The limit
+     * keeps a client from using up the numbers of others by skipping some.
      */
     private static final long OPERATIONS_PER_BATCH = 1L << 20;
 
-    /** How many batches a replica may lag, and still take a client's {@link #freshOperation fresh} number for possible. */
+    /** How many batches a replica may lag, and still accept a client's {@link #freshOperation fresh} number. */
     public static final int LAG_BATCHES = 8;
 
-    /** Results in the answer to one envelope; after them, its other operations are AHEAD. */
+    /** The bytes of results in the answer to one envelope. Its remaining operations are AHEAD. */
     public static final int ENVELOPE_RESULT_BYTES_MAX = 4 << 20;
 
-    /** Answers of a batch, and what it publishes; after them, operations are AHEAD and their envelopes wait on. */
+    /**
+     * The bytes of a batch's results and events. The remaining operations are AHEAD, and their envelopes stay pending.
+     */
     public static final int BATCH_ANSWER_BYTES_MAX = 32 << 20;
 
-    /** The largest answer to one operation. */
+    /** The largest result of one operation. */
     public static final int RESULT_BYTES_MAX = 1 << 20;
 
-    /** Events that one command may emit to other services. */
+    /** The most events that one command may emit to other services. */
     public static final int EVENTS_PER_COMMAND_MAX = 100_000;
 
-    /** Events that one command may publish to subscribers. */
+    /** The most events that one command may publish to subscribers. */
     public static final int PUBLICATIONS_PER_COMMAND_MAX = 100_000;
 
-    /** Payloads of these together. */
+    /** The most bytes that one command may publish to subscribers. */
     public static final int PUBLICATION_BYTES_PER_COMMAND_MAX = 4 << 20;
 
     /** The largest query that is read without ordering. A client orders larger ones. */
     public static final int UNORDERED_QUERY_BYTES_MAX = 4 << 10;
 
-    /** Unordered reads that one client has in flight. It orders further ones. */
+    /** The most unordered reads that one client has in flight. It orders further reads. */
     public static final int UNORDERED_READS_MAX = 64;
 
     private Limits() {}
@@ -79,8 +86,8 @@ public final class Limits {
     }
 
     /**
-     * The number with which a client goes on that has nothing on its way: above all that it used a few batches ago and before, and above all
-     * that have expired for clients that the group has forgotten.
+     * The next number for a client with no operation in flight. It is above the numbers that were possible a few
+     * batches ago, and above those that have expired for forgotten clients.
      *
      * @param sequence the last batch that a correct replica is known to have executed
      */
@@ -89,10 +96,10 @@ public final class Limits {
     }
 
     /**
-     * The number with which a client begins that may have used others before the whole group ended. Unlike a {@link #freshOperation fresh}
-     * one it is above those of the first batches, too.
+     * The first number for a client after a restart of the whole group. Unlike a {@link #freshOperation fresh} number,
+     * it also exceeds those of the group's first batches.
      *
-     * @param sequence higher than that of any batch that was ordered before; 0 where there was none
+     * @param sequence higher than that of any batch that was ordered before; 0 if there was none
      */
     public static long operationAfterRestart(long sequence) {
         return Math.max(freshOperation(sequence), operationMax(sequence) / LAG_BATCHES);

@@ -6,13 +6,18 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
 
-/** An exact fraction in lowest terms: numbers that decide are never rounded on the way. */
+/** An exact fraction in lowest terms, for decisions that must not depend on rounding. The denominator is positive. */
 public record Rational(BigInteger numerator, BigInteger denominator) implements Comparable<Rational> {
     public static final Rational ZERO = of(0, 1);
     public static final Rational ONE = of(1, 1);
 
     private static final long PER_MILLE = 1_000;
 
+    /**
+     * Reduces the fraction.
+     *
+     * @throws IllegalArgumentException if the denominator is 0
+     */
     public Rational {
         checkArgument(denominator.signum() != 0, "expected a denominator other than 0");
         BigInteger common = numerator.gcd(denominator);
@@ -21,10 +26,16 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
         denominator = denominator.divide(divisor);
     }
 
+    /**
+     * The fraction in lowest terms.
+     *
+     * @throws IllegalArgumentException if the denominator is 0
+     */
     public static Rational of(long numerator, long denominator) {
         return new Rational(BigInteger.valueOf(numerator), BigInteger.valueOf(denominator));
     }
 
+    /** A whole number as a fraction. */
     public static Rational of(long whole) {
         return of(whole, 1);
     }
@@ -35,6 +46,7 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
         return new Rational(plain.unscaledValue(), BigInteger.TEN.pow(plain.scale()));
     }
 
+    /** The fraction {@code thousandths} / 1000. */
     public static Rational perMille(int thousandths) {
         return of(thousandths, PER_MILLE);
     }
@@ -53,19 +65,30 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
         return new Rational(numerator.multiply(other.numerator), denominator.multiply(other.denominator));
     }
 
+    /**
+     * The quotient.
+     *
+     * @throws IllegalArgumentException if the divisor is 0
+     */
     public Rational dividedBy(Rational other) {
         return new Rational(numerator.multiply(other.denominator), denominator.multiply(other.numerator));
     }
 
+    /**
+     * This fraction to a power.
+     *
+     * @throws ArithmeticException if the exponent is negative
+     */
     public Rational power(int exponent) {
         return new Rational(numerator.pow(exponent), denominator.pow(exponent));
     }
 
-    /** One minus this: the probability of the contrary. */
+    /** One minus this fraction. */
     public Rational complement() {
         return ONE.minus(this);
     }
 
+    /** -1, 0 or 1, as the fraction is negative, zero or positive. */
     public int signum() {
         return numerator.signum();
     }
@@ -80,11 +103,16 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
         return toDecimal(MathContext.DECIMAL128).doubleValue();
     }
 
+    /** Whether the fraction is from 0 to 1, inclusive. */
     public boolean isProbability() {
         return numerator.signum() >= 0 && compareTo(ONE) <= 0;
     }
 
-    /** Thousandths, rounded down, so that a confidence is never overstated. */
+    /**
+     * Thousandths, rounded down, so that a confidence is never overstated.
+     *
+     * @throws ArithmeticException if they do not fit into an {@code int}
+     */
     public int inPerMille() {
         BigInteger[] parts = numerator.multiply(BigInteger.valueOf(PER_MILLE)).divideAndRemainder(denominator);
         return parts[1].signum() < 0 ? parts[0].intValueExact() - 1 : parts[0].intValueExact();

@@ -98,6 +98,7 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
             return scalar;
         }
 
+        /** Whether the form is a message, and neither a scalar nor an enum. */
         public boolean isMessage() {
             return scalar.isEmpty() && this != ENUM;
         }
@@ -154,6 +155,7 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
             added.put(type.name() + " " + kind, new Added(service, kind, version, type, answer));
         }
 
+        /** The schema of all entries so far. */
         public ApiSchema build() {
             indexes.clear();
             types.clear();

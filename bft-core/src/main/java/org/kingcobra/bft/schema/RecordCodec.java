@@ -188,13 +188,21 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Decodes bytes from a trusted state. An unknown field is an error. */
+    /**
+     * Decodes bytes from a trusted state. An unknown field is an error.
+     *
+     * @throws MalformedStateException if the bytes hold no value of this type
+     */
     @Override
     public T decode(ByteString bytes) throws MalformedStateException {
         return read(bytes, new ValueReader(bytes, NEWEST, /* skipsUnknown= */ false, Long.MAX_VALUE));
     }
 
-    /** Decodes an answer or an event, which f+1 replicas agree on. It skips fields that this code does not have yet. */
+    /**
+     * Decodes an answer or an event, which f+1 replicas agree on. It skips fields that this code does not have yet.
+     *
+     * @throws MalformedStateException if the bytes hold no value of this type
+     */
     public T decodeAnswer(ByteString bytes) throws MalformedStateException {
         return read(bytes, new ValueReader(bytes, NEWEST, /* skipsUnknown= */ true, Long.MAX_VALUE));
     }
@@ -202,6 +210,8 @@ public final class RecordCodec<T> implements Codec<T> {
     /**
      * Decodes bytes from anybody. It accepts only the one encoding that a value has in a version, with at most
      * {@value #REQUEST_VALUES_MAX} values.
+     *
+     * @throws MalformedStateException for any other bytes
      */
     public T decodeRequest(ByteString bytes, int version) throws MalformedStateException {
         T value = read(bytes, new ValueReader(bytes, version, /* skipsUnknown= */ false, REQUEST_VALUES_MAX));

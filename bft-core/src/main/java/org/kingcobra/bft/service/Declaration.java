@@ -26,7 +26,7 @@ public record Declaration(Kind kind, String name, int since, RecordCodec<?> type
         CELL
     }
 
-    /** Names it in messages. Commands and queries share one namespace. */
+    /** Names the declaration in messages. Commands and queries share one namespace. */
     String label() {
         return kind == Kind.COMMAND || kind == Kind.QUERY ? name : kind.name().toLowerCase(Locale.ROOT) + " " + name;
     }

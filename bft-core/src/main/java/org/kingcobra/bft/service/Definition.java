@@ -91,9 +91,10 @@ public final class Definition {
     }
 
     /**
-     * A map for entries that strangers create. Each entry has an owner, counts against a limit, and lapses when it is unused.
+     * A map for entries that strangers create. Each entry has an owner, counts against a limit, and lapses when it is
+     * unused.
      *
-     * @param onRemoval is called when an entry has lapsed or has made room for another one
+     * @param onRemoval is called when an entry has lapsed or was displaced by another one
      */
     public <K, V> LeasedMap<K, V> leasedMap(
             String name,
@@ -173,10 +174,10 @@ public final class Definition {
     }
 
     /**
-     * Sets how many bytes the service's maps and timers may take, in place of {@link #DEFAULT_CAPACITY_BYTES}. An entry
-     * counts as its encoding and about 200 bytes, and is charged to the client that created or last enlarged it. A client
-     * may hold as much as remains free, so one client alone can take half. Beyond that, its commands are refused as
-     * {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}. Every replica needs about this much heap for a full service.
+     * Sets how many bytes the service's maps and timers may take, instead of {@link #DEFAULT_CAPACITY_BYTES}. An entry
+     * counts as its encoding and about 200 bytes, and is charged to the client that created or last enlarged it. A
+     * client may hold as much as remains free, so one client alone can take half. Beyond that, its commands are refused
+     * as {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}. Every replica needs about this much heap for a full service.
      */
     public void capacity(long bytes) {
         checkArgument(bytes > 0, "expected a capacity of at least 1 byte, got %s", bytes);

@@ -20,7 +20,7 @@ import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
-/** The command, timer or event at hand, and all that its handler may do beside using its own state. Do not keep it. */
+/** The current command, timer or event, and all that its handler may do beside using its own state. Do not keep it. */
 public final class Invocation {
     private final TypedService service;
     private final Ordered command;
@@ -113,7 +113,10 @@ public final class Invocation {
         service.timers().cancel(timer);
     }
 
-    /** Sends an event to the listeners of all typed services, and to clients' {@link Client#on} once the command stands. */
+    /**
+     * Sends an event to the listeners of all typed services, and to clients' {@link Client#on} once the command has
+     * taken effect.
+     */
     public void publish(Object event) {
         publish("", event);
     }
@@ -155,7 +158,7 @@ public final class Invocation {
         return context.service(type);
     }
 
-    /** The command at its place in the order, with its signed envelope. In a timer, the envelope is the clock reading's. */
+    /** The ordered command, with its signed envelope. In a timer, the envelope is the clock reading's. */
     public Ordered ordered() {
         return command;
     }

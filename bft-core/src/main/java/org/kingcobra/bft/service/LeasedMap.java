@@ -17,7 +17,7 @@ public final class LeasedMap<K, V> {
     /**
      * An entry that has ended without its owner's command.
      *
-     * @param hasLapsed true if it was unused for too long, false if it made room for an owner with more at stake
+     * @param hasLapsed true if it was unused for too long, false if an owner with more stake displaced it
      */
     public record Removed<K, V>(K key, V value, ClientId owner, boolean hasLapsed) {}
 
@@ -33,7 +33,7 @@ public final class LeasedMap<K, V> {
     }
 
     /**
-     * Adds an entry that the calling client owns. Another owner's entry may have to make room.
+     * Adds an entry that the calling client owns. That may displace another owner's entry.
      *
      * @param ownerHasTooMany the reason to refuse if the client has as many entries as one may have
      * @param full the reason to refuse if no entry yields to this client
@@ -89,6 +89,7 @@ public final class LeasedMap<K, V> {
         return entries.contains(key);
     }
 
+    /** The owner of an entry; empty if the key has none. */
     public Optional<ClientId> owner(K key) {
         return leases.owner(entries.sortKey(key));
     }

@@ -78,22 +78,27 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, MapRange.Part {
                 isReversed);
     }
 
+    /** The entries in the order of this range, as a lazy stream. */
     public Stream<Map.Entry<K, V>> entries() {
         return Streams.stream(new Cursor());
     }
 
+    /** The keys in the order of this range, as a lazy stream. */
     public Stream<K> keys() {
         return entries().map(Map.Entry::getKey);
     }
 
+    /** The values in the order of this range, as a lazy stream. */
     public Stream<V> values() {
         return entries().map(Map.Entry::getValue);
     }
 
+    /** The first entry; empty if the range has none. */
     public Optional<Map.Entry<K, V>> first() {
         return entries().findFirst();
     }
 
+    /** The last entry; empty if the range has none. */
     public Optional<Map.Entry<K, V>> last() {
         return reversed().first();
     }

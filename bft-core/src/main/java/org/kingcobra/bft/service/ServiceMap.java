@@ -21,12 +21,16 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * A replicated, sorted map of a typed service. {@link Definition#map} makes it. It keeps immutable copies of its keys and
- * values, in the order that {@link SortKey} describes. As a {@link MapRange}, it is the range of all its entries.
+ * A replicated, sorted map of a typed service. {@link Definition#map} makes it. It keeps immutable copies of its keys
+ * and values. As a {@link MapRange}, it is the range of all its entries.
+ *
+ * <p>Records sort field by field, and scalars in their natural order. An empty optional or a shorter list comes first.
+ * Enums sort by ordinal, and the cases of a sealed interface by name. A {@code UUID} sorts as its text does, and a
+ * {@code ByteString} or a generated message by its unsigned bytes.
  */
 public final class ServiceMap<K, V> extends MapRange<K, V> {
     /**
-     * A value with what it is charged.
+     * A value with its storage charge.
      *
      * @param account see {@link StorageQuota#account()}
      * @param keyBytes the size of the key's encoding

@@ -50,13 +50,16 @@ public final class Services {
         return mount(FIRST_DERIVED_TAG + Math.floorMod(hash, DERIVED_TAGS), name, factory);
     }
 
-    /** As {@link #mount(String, Function)}, at a chosen place in the order of services. */
+    /** As {@link #mount(String, Function)}, with a chosen tag, which is its position in the order of services. */
     public static Mount mount(int tag, String name, Function<Definition, ?> factory) {
         return new Mount(tag, name, space -> define(space, factory))
                 .withVersions(Mount.FIRST_VERSION, dryRun(factory).newestVersion());
     }
 
-    /** Makes one replica's instance of a service, with its state in a space. */
+    /**
+     * Makes one replica's instance of a service, with its state in a space. Only tools that run a service without a
+     * group need this.
+     */
     public static Service define(StateSpace space, Function<Definition, ?> factory) {
         return new TypedService(space, factory);
     }

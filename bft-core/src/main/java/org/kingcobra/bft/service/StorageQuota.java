@@ -50,14 +50,14 @@ final class StorageQuota {
         return ENTRY_BYTES + (encodedBytes + GRAIN_BYTES - 1) / GRAIN_BYTES * GRAIN_BYTES;
     }
 
-    /** The account of the client at hand: the first 64 bits of its public key. */
+    /** The account of the current client: the first 64 bits of its public key. */
     long account() {
         return work.payer()
                 .map(payer -> payer.client().key().asReadOnlyByteBuffer().getLong())
                 .orElse(GROUP);
     }
 
-    /** Refuses the command if an account may not take an entry's new size in place of its old one. Changes nothing. */
+    /** Refuses the command if an account may not take an entry's new size instead of its old one. Changes nothing. */
     void require(long account, long accountGrowth, long totalGrowth, int version) {
         if (!work.payer().map(Payer::hasQuota).orElse(false)) {
             return;

@@ -23,7 +23,7 @@ public final class Archive {
     private static final int SMALL_PAGE_BITS = 10;
 
     /**
-     * Names an archive file.
+     * The id of an archive file.
      *
      * @param tier 0 if it holds blocks; otherwise it holds the roots of files of the tier below
      */
@@ -51,16 +51,17 @@ public final class Archive {
         logs.add(log);
     }
 
-    /** Moves the tiles that are due to the store. It must be called between commands only. */
+    /** Moves the tiles that are due to the store. The executor calls it between commands only. */
     public void commit() {
         logs.forEach(MerkleLog::commit);
     }
 
+    /** The store that holds the files. It is the heap until {@link #keepIn} is called. */
     public ArchiveStore store() {
         return store;
     }
 
-    /** Replaces the heap as the place of the files. To be called before the first command. */
+    /** Replaces the heap by another store for the files. Call it before the first command. */
     public void keepIn(ArchiveStore other) {
         store = other;
     }
@@ -179,7 +180,7 @@ public final class Archive {
         });
     }
 
-    @SuppressWarnings("IllegalCatch") // no failure of one replica's device may become a service's answer
+    @SuppressWarnings("IllegalCatch") // A failure of one replica's device must not become a service's answer.
     private <T> T access(Digest root, Supplier<T> action) {
         try {
             return action.get();

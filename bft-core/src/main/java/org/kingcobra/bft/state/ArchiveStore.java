@@ -5,7 +5,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 
-/** Where an {@link Archive} keeps its immutable files, each under its Merkle root. Nothing that it returns is trusted. */
+/**
+ * The store for the immutable files of an {@link Archive}, each under its Merkle root. Nothing that it returns is
+ * trusted.
+ */
 public interface ArchiveStore {
     /** Adds a file, which can be read at once. */
     void put(Digest root, ByteString file);
@@ -18,10 +21,10 @@ public interface ArchiveStore {
     /** At most {@code length} bytes from an offset. Fewer where the file ends, and none if it is missing. */
     ByteString read(Digest root, int offset, int length);
 
-    /** The file is damaged, and counts as missing from now on. */
+    /** Marks a file as damaged. It counts as missing from now on. */
     void quarantine(Digest root);
 
-    /** Tries again to write files that found no room. Returns whether all are written. */
+    /** Tries again to write files that found no free space. Returns whether all are written. */
     default boolean flush() {
         return true;
     }
@@ -71,7 +74,7 @@ public interface ArchiveStore {
         }
     }
 
-    /** What {@link #read} returns of a file that is in memory. */
+    /** The bytes that {@link #read} returns for a file that is in memory. */
     static ByteString slice(ByteString file, int offset, int length) {
         return file.substring(Math.min(offset, file.size()), (int) Math.min((long) offset + length, file.size()));
     }

@@ -10,19 +10,24 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.function.Function;
 import org.kingcobra.bft.model.ClientId;
 
-/** How a value becomes bytes and back. Equal values give equal bytes. */
+/** Converts values to bytes and back. Equal values give equal bytes. */
 public interface Codec<T> {
+    /** The one encoding of a value. */
     ByteString encode(T value);
 
     /**
-     * Refuses a value that would come back from its bytes as another, before it becomes part of a state: replicas that keep it and
-     * one that was given the state would go different ways.
+     * Refuses a value that would not survive encoding and decoding, before it enters a state. Otherwise a replica that
+     * restores the state would diverge from those that kept the value.
      *
      * @throws IllegalArgumentException for such a value
      */
     default void check(T value) {}
 
-    /** Total: a value, or the reason why the bytes are none. */
+    /**
+     * Decodes any bytes.
+     *
+     * @throws MalformedStateException if they are not the encoding of a value
+     */
     T decode(ByteString bytes) throws MalformedStateException;
 
     /** Eight bytes, most significant first. */
@@ -41,11 +46,11 @@ public interface Codec<T> {
         }
     };
 
-    /** UTF-8. Half of a character, as is left where text is cut between two {@code char}s, has none. */
+    /** UTF-8. It refuses text with an unpaired surrogate, which has no encoding. */
     Codec<String> STRING = new Codec<>() {
         @Override
         public void check(String value) {
-            var unused = Utf8.encodedLength(value); // throws for half of one
+            var unused = Utf8.encodedLength(value); // It throws for an unpaired surrogate.
         }
 
         @Override
@@ -75,6 +80,7 @@ public interface Codec<T> {
         }
     };
 
+    /** The 32 bytes of a public key. */
     Codec<ClientId> CLIENT = new Codec<>() {
         @Override
         public ByteString encode(ClientId value) {
@@ -93,7 +99,7 @@ public interface Codec<T> {
     /**
      * A value kept as a Protocol Buffers message, which must have no {@code map} field (their order is not fixed).
      *
-     * @param toValue may throw {@link IllegalArgumentException} for a message that is no value
+     * @param toValue may throw {@link IllegalArgumentException} for a message that holds no valid value
      */
     static <T, M extends MessageLite> Codec<T> message(
             Parser<M> parser, Function<T, M> toMessage, Function<M, T> toValue) {

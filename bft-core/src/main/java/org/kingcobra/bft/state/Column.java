@@ -9,11 +9,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A dense array that only grows; elements not yet set are 0. Digested page by page, only where changed. Growth, pages and
- * snapshots are here; reading and writing of elements is in the subclasses, whose arrays it must not slow down.
+ * A dense array that only grows. Elements that were never set are 0, and only changed pages are digested again. This
+ * class handles growth, pages and snapshots. The subclasses read and write their primitive arrays directly, for speed.
  */
 abstract class Column implements ReplicatedCollection, Journal.Undoable {
-    /** What there is room for at first: most columns of most groups stay short. */
+    /** The initial capacity. Most columns stay short. */
     static final int INITIAL_ELEMENTS = 64;
 
     private static final int ELEMENTS_MAX = Integer.MAX_VALUE - 8;
@@ -38,10 +38,10 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
         this.pages = new ColumnPages(this, elementBytes, journal.pageBytes());
     }
 
-    /** Elements that the array has room for. */
+    /** The length of the array. */
     abstract int capacity();
 
-    /** Gives the array that much room and keeps what is in it. */
+    /** Resizes the array, and keeps its contents. */
     abstract void setCapacity(int elements);
 
     /** Sets elements to 0. */
@@ -55,17 +55,22 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
 
     abstract void read(int first, int count, ByteBuffer from);
 
+    /** The number of elements. */
     public final int size() {
         return size;
     }
 
-    /** Appends so many elements that are 0. */
+    /**
+     * Appends {@code count} elements that are 0.
+     *
+     * @throws IllegalArgumentException if the count is negative, or the column would exceed the largest array
+     */
     public final void grow(int count) {
         checkArgument(count >= 0, "expected a column to grow by at least 0 elements, got %s", count);
         resize(Math.addExact(size, count));
     }
 
-    /** A service that takes an index from a command without looking is refused, and does not stop its replica. */
+    /** An unchecked index from a command fails that command, and does not stop the replica. */
     final void checkIndex(int index) {
         if (index < 0 || index >= size) {
             throw new IndexOutOfBoundsException("expected an element below " + size + ", got " + index);
@@ -81,7 +86,7 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
         pages.overwriting(index, oldValue);
     }
 
-    /** To be called before the first so many pairs change. Pair i is elements 2i and 2i + 1. */
+    /** To be called before the first {@code count} pairs change. Pair i is elements 2i and 2i + 1. */
     final void changingPairs(int[] pairs, int count, long[] elements) {
         int at = reserve(2 * count);
         int all = size / 2;
@@ -115,11 +120,11 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
             overwrittenSize = 0;
         }
         journal.record(this, overwrittenSize, size);
-        journal.countNumbers(count - 1); // the record has counted one
+        journal.countNumbers(count - 1); // The record has counted one.
         journaledEpoch = journal.epoch();
     }
 
-    /** Makes room for one more element and returns its index. */
+    /** Appends one element, and returns its index. */
     final int append() {
         resize(Math.addExact(size, 1));
         return size - 1;

@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.Digest;
  * each checkpoint. So a page first keeps only the values that were overwritten, and is copied when these are many.
  */
 final class ColumnPages {
-    /** One in so many versions of a page is copied. This bounds what an old version keeps alive and takes to read. */
+    /** A page is copied once in this many versions. That bounds the memory and the reading time of an old version. */
     private static final int CHAIN_VERSIONS_MAX = 32;
 
     private static final int INITIAL_UNDO_BYTES = 64;
@@ -34,7 +34,7 @@ final class ColumnPages {
     /** The newest version of each page, while it depends on the column. */
     private @Nullable Version[] versions = {};
 
-    /** How many of these there are. */
+    /** The number of versions that depend on the column. */
     private int attached;
 
     private byte[] scratch = EMPTY;
@@ -74,7 +74,7 @@ final class ColumnPages {
         }
     }
 
-    /** All pages as they are now, and stay. */
+    /** All pages as they are now. Later changes of the column do not affect them. */
     List<Page> all() {
         Page[] all = new Page[(int) ((column.size() + (1L << pageShift) - 1) >> pageShift)];
         if (all.length != versions.length) {
@@ -90,7 +90,7 @@ final class ColumnPages {
         if (last != null && last.undoBytes == 0 && last.length == length) {
             return last;
         }
-        // pages start at different generations, so that they are copied at different checkpoints
+        // Pages start at different generations, so that they are copied at different checkpoints.
         Version next = new Version(page, length, last == null ? page : last.generation + 1);
         if (last != null && next.generation % CHAIN_VERSIONS_MAX == 0) {
             last.detach();
@@ -102,7 +102,10 @@ final class ColumnPages {
         return next;
     }
 
-    /** A page at one moment: a copy, or what differs from the next version, or what differs from the column. */
+    /**
+     * A page at one moment. It holds a copy, or its difference from the next version, or its difference from the
+     * column.
+     */
     private final class Version implements Page.Source {
         private final int page;
         private final int length;

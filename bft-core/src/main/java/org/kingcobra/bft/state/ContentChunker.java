@@ -7,22 +7,28 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Where a state is cut: what stands before a border makes it one, not how far it is from the beginning. What is put in or taken
- * out moves the next borders alone, so that what two states have in common falls into equal chunks (content-defined chunking
- * by a gear sum: Xia et al., <i>FastCDC</i>, USENIX ATC 2016).
+ * Cuts bytes into chunks at borders that depend on the content, not on the offset. An insertion or removal moves only
+ * nearby borders, so similar states share most chunks. It uses a gear hash (Xia et al., <i>FastCDC</i>, USENIX ATC
+ * 2016).
  */
 final class ContentChunker {
-    /** So many bytes before a border decide: with each further one, those before it move up by a bit and at last out. */
+    /**
+     * The number of bytes before a border that decide it. Each byte shifts the earlier ones one bit further out of the
+     * hash.
+     */
     private static final int WINDOW_BYTES = Long.SIZE;
 
-    /** Of a sum, the bits that all bytes of the window have a part in are the highest. */
+    /** The test uses the highest bits of the hash, because they depend on the most bytes of the window. */
     private static final int CHANCE_BITS = 31;
 
     private static final long[] GEAR = gear();
 
     private ContentChunker() {}
 
-    /** Pieces of this size on average, of half of it at least except the last, of twice at most. */
+    /**
+     * Cuts chunks of {@code aboutBytes} on average. Each has at most twice that size, and all but the last have at
+     * least half.
+     */
     static List<ByteString> cut(ByteString whole, int aboutBytes) {
         List<ByteString> chunks = new ArrayList<>();
         ByteBuffer bytes = whole.asReadOnlyByteBuffer();
@@ -55,7 +61,7 @@ final class ContentChunker {
         return end;
     }
 
-    /** That there is a border after a byte, of all values that the highest bits of a sum may have. */
+    /** The number of values of the hash's highest bits that make a border. */
     private static long chance(int aboutBytes) {
         return (1L << CHANCE_BITS) / Math.max(1, aboutBytes / 2);
     }
@@ -64,7 +70,9 @@ final class ContentChunker {
         return sum >>> (Long.SIZE - CHANCE_BITS) < chance;
     }
 
-    /** A number for each value of a byte, the same everywhere for ever: snapshots and what is signed of them depend on it. */
+    /**
+     * The gear table, with one number for each byte value. It must never change, because signed snapshots depend on it.
+     */
     private static long[] gear() {
         long[] numbers = new long[1 << Byte.SIZE];
         for (int value = 0; value < numbers.length; value++) {

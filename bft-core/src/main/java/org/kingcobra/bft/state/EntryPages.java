@@ -17,43 +17,51 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page.PageList;
 
 /**
- * The pages of a collection whose entries have keys. A page holds the entries whose keys' digests begin with the same bits: as few bits
- * as make it small enough. So pages follow from the contents alone, a change concerns one page, and nobody can choose keys that make
- * pages large.
+ * The pages of a collection with keys. A page holds the entries whose key digests share a prefix, the shortest one that
+ * makes the page small enough. So the pages depend on the contents alone, a change affects one page, and no choice of
+ * keys makes a page large. It is a building block for a {@link ReplicatedCollection}.
  *
- * @param <K> its order consistent with equals
- * @param <V> what a page refers to; immutable, unless it {@link Entries#canChange can change}
+ * @param <K> the key, whose order is consistent with equals
+ * @param <V> the value. It is immutable, unless {@link Entries#canChange} says otherwise
  */
 public final class EntryPages<K extends Comparable<K>, V> {
-    /** Of the size of other pages: an entry that changes has the rest of its page encoded again. */
+    /**
+     * These pages are this many times smaller than others, because a changed entry has its whole page encoded again.
+     */
     private static final int SHARE = 8;
-    /** Changes that are always remembered. Few, so that simulations with a few clients reach {@link #forgetWhatCameAndWent}. */
+    /**
+     * The number of changes that are always remembered. It is small, so that simulations reach
+     * {@link #dropTransientKeys}.
+     */
     private static final int CHANGES_MIN = 4;
 
-    /** A page as small as this keeps its bytes: they take less memory than what describes the page. */
+    /** A page up to this size keeps its bytes, which take less memory than the page's own objects. */
     private static final int KEPT_BYTES_MAX = 128;
 
     /** One entry of a page. The key may be empty if the value determines it. */
     public record EncodedEntry(ByteString key, ByteString value) {}
 
-    /** The contents. */
+    /** The collection's contents, as the pages read them. */
     public interface Entries<K, V> {
         /** The bytes of a key. */
         ByteString encodeKey(K key);
 
-        /** What is under a key now; null for nothing. */
+        /** The current value under a key; null if there is none. */
         @Nullable
         V get(K key);
 
         /** The bytes under which a page holds an entry. */
         EncodedEntry encode(K key, V value);
 
-        /** Whether values change where they are. Then {@link #placed} names their page, to be told {@link Page#changing before}. */
+        /**
+         * Whether values are mutable. If so, {@link #placed} names each value's page, and the value must call
+         * {@link Page#changing} before it changes.
+         */
         default boolean canChange() {
             return false;
         }
 
-        /** A value stands in this page from now on. */
+        /** Reports that a value belongs to this page from now on. */
         default void placed(V value, Page page) {}
     }
 
@@ -67,7 +75,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
         }
     }
 
-    /** The entries whose hashes have the first bits, so many, in common with the lowest of them. */
+    /** The entries whose hashes share their first {@code depth} bits with {@code lowest}. */
     private record Leaf<K extends Comparable<K>, V>(
             long lowest, int depth, List<Item<K, V>> items, long bytes, Page page) {
         boolean covers(long hash) {
@@ -77,26 +85,32 @@ public final class EntryPages<K extends Comparable<K>, V> {
 
     private final Entries<K, V> entries;
     private final int pageBytes;
-    /** By lowest hash: every hash belongs to one. */
+    /** The leaves by their lowest hash. Every hash belongs to exactly one. */
     private final TreeMap<Long, Leaf<K, V>> leaves = new TreeMap<>(Long::compareUnsigned);
 
     private final TreeSet<K> changed = new TreeSet<>();
-    /** Made the last time: what changed then will often change next, and is not to be encoded twice. */
+    /**
+     * The pages of the last update. They keep their bytes, because they often change again and would be encoded twice.
+     */
     private final List<Page> fresh = new ArrayList<>();
 
-    /** What {@link #all} gave last; null after a change. */
+    /** The last result of {@link #all}; null after a change. */
     private @Nullable PageList all;
 
     private int changesMax = CHANGES_MIN;
 
-    /** @param pageBytes the size of other collections' pages */
+    /**
+     * Creates empty pages.
+     *
+     * @param pageBytes the page size of the other collections, from {@link Journal#pageBytes()}
+     */
     public EntryPages(Entries<K, V> entries, int pageBytes) {
         this.entries = entries;
         this.pageBytes = pageBytes / SHARE;
         clear();
     }
 
-    /** The contents are to be looked at anew. */
+    /** Drops all pages. The caller then reports every key as {@link #changed}. */
     public void clear() {
         leaves.clear();
         changed.clear();
@@ -104,7 +118,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
         put(0, 0, List.of(), 0);
     }
 
-    /** The contents are now these entries. This is fastest if they come in the order of their pages. */
+    /** Replaces the contents by these entries. This is fastest if they come in the order of their pages. */
     void restore(List<Map.Entry<K, V>> contents) {
         clear();
         List<Item<K, V>> items = new ArrayList<>(contents.size());
@@ -113,16 +127,19 @@ public final class EntryPages<K extends Comparable<K>, V> {
         change(leafOf(0), items);
     }
 
-    /** What is under this key has changed, appeared or gone. */
+    /** Reports that the entry under this key was added, changed or removed. */
     public void changed(K key) {
         changed.add(key);
         if (changed.size() > changesMax) {
-            forgetWhatCameAndWent();
+            dropTransientKeys();
         }
     }
 
-    /** Where nobody asks for pages, this must not grow with all that ever was. */
-    private void forgetWhatCameAndWent() {
+    /**
+     * Drops keys that were added and removed again. Otherwise the set would grow without bound while nobody asks for
+     * pages.
+     */
+    private void dropTransientKeys() {
         changed.removeIf(key -> entries.get(key) == null && !isInAPage(key));
         changesMax = Math.max(CHANGES_MIN, 2 * changed.size());
     }
@@ -133,7 +150,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
                 .anyMatch(item -> item.hash() == hash && item.key().equals(key));
     }
 
-    /** All pages as they are now, and stay. */
+    /** All pages as they are now. Later changes of the collection do not affect them. */
     public List<Page> all() {
         update();
         if (all == null) {
@@ -150,8 +167,9 @@ public final class EntryPages<K extends Comparable<K>, V> {
     }
 
     /**
-     * Puts the changed entries into their pages. Only these entries are encoded: a page of immutable values is encoded when
-     * its digest or its bytes are asked for. If a codec throws half-way, all changes are looked at again the next time.
+     * Puts the changed entries into their pages. Only these entries are encoded: a page of immutable values is encoded
+     * when its digest or its bytes are asked for. If a codec throws half-way, all changes are processed again the next
+     * time.
      */
     public void update() {
         if (changed.isEmpty()) {
@@ -198,7 +216,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
         return leaves.floorEntry(hash).getValue();
     }
 
-    /** Merges ascending changes into a leaf. The entries between them are copied without a look at them. */
+    /** Merges ascending changes into a leaf. The entries between them are copied in bulk. */
     private void change(Leaf<K, V> leaf, List<Item<K, V>> changes) {
         List<Item<K, V>> old = leaf.items();
         List<Item<K, V>> items = new ArrayList<>(old.size() + changes.size());
@@ -219,7 +237,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
         put(leaf.lowest(), leaf.depth(), items, bytes);
     }
 
-    /** One leaf, or two halves where it would be too large. */
+    /** Adds one leaf, or splits the entries in two if they exceed a page. */
     private void put(long lowest, int depth, List<Item<K, V>> items, long bytes) {
         if (!isOnePage(bytes, items.size(), depth)) {
             long middle = lowest | 1L << (Long.SIZE - 1 - depth);
@@ -239,10 +257,10 @@ public final class EntryPages<K extends Comparable<K>, V> {
         if (entries.canChange()) {
             fresh.add(page);
         }
-        place(new Leaf<>(lowest, depth, kept, bytes, page));
+        install(new Leaf<>(lowest, depth, kept, bytes, page));
     }
 
-    /** Its values will be told of another page, and then change without telling this one. */
+    /** Detaches a leaf's page. Its values move to another page, and will no longer report their changes to this one. */
     private void replaced(Leaf<K, V> leaf) {
         if (entries.canChange()) {
             leaf.page().changing();
@@ -253,7 +271,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
         return bytes <= pageBytes || count == 1 || depth == Long.SIZE;
     }
 
-    private void place(Leaf<K, V> leaf) {
+    private void install(Leaf<K, V> leaf) {
         all = null;
         leaves.put(leaf.lowest(), leaf);
         if (entries.canChange()) {
@@ -261,7 +279,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
         }
     }
 
-    /** As long as a leaf and its neighbour fit into one page they are one. */
+    /** Merges a leaf with its sibling for as long as both fit into one page. */
     private void merge(Leaf<K, V> changedLeaf) {
         Leaf<K, V> leaf = changedLeaf;
         while (leaf.depth() > 0) {
@@ -281,7 +299,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
             replaced(upper);
             leaves.remove(upper.lowest());
             leaf = new Leaf<>(lower.lowest(), lower.depth() - 1, items, bytes, Page.from(() -> encode(items)));
-            place(leaf);
+            install(leaf);
         }
     }
 
@@ -293,7 +311,11 @@ public final class EntryPages<K extends Comparable<K>, V> {
         return chunk.build().toByteString();
     }
 
-    /** The entries that a page holds. */
+    /**
+     * The entries that a page holds.
+     *
+     * @throws MalformedStateException if the page does not decode
+     */
     public static List<EncodedEntry> decode(Page page) throws MalformedStateException {
         try {
             return MapChunk.parseFrom(page.bytes()).getEntriesList().stream()

@@ -10,9 +10,12 @@ import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page.PageList;
 
-/** A state as it was at one moment, whose pages are digested bit by bit while the state itself goes on. */
+/**
+ * A state at one moment. Its pages are digested in steps, while the live state keeps changing. Services do not use this
+ * class.
+ */
 public final class FrozenState {
-    /** @param ownRoot the root, where it does not follow from the pages */
+    /** @param ownRoot the root, if it does not follow from the pages */
     private record Part(ByteString name, PageList pages, Optional<Digest> ownRoot) {}
 
     /** @param parts in order of name */
@@ -25,7 +28,7 @@ public final class FrozenState {
     private final List<Page> pages = new ArrayList<>();
     private int digested;
 
-    /** Without any parts yet. */
+    /** An empty state after this batch. {@link StateSpace#addTo} fills it. */
     public FrozenState(long sequence, Digest chainHead) {
         this.sequence = sequence;
         this.chainHead = chainHead;
@@ -45,11 +48,16 @@ public final class FrozenState {
                 .add(new Part(ByteString.copyFromUtf8(collection), own, contents.ownRoot()));
     }
 
+    /** The number of pages of all spaces. */
     public int pageCount() {
         return pages.size();
     }
 
-    /** Digests so many pages more, at most; tells whether all are. Those that have not changed since the last time cost next to nothing. */
+    /**
+     * Digests at most {@code pagesMax} further pages. Pages that were digested for an earlier state do not count.
+     *
+     * @return whether all pages are digested
+     */
     public boolean digest(int pagesMax) {
         int left = pagesMax;
         while (digested < pages.size() && left > 0) {
@@ -60,7 +68,7 @@ public final class FrozenState {
         return digested == pages.size();
     }
 
-    /** The whole image. What is not digested yet is now. */
+    /** The whole image. It first digests the remaining pages. */
     public StateImage image() {
         StateSummary.Builder summary =
                 StateSummary.newBuilder().setSequence(sequence).setChainHead(chainHead.bytes());

@@ -3,9 +3,12 @@ package org.kingcobra.bft.state;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Small numbers in a dense array that only grows; elements not yet set are 0. Digested page by page, only where changed. */
+/**
+ * A replicated dense array of {@code int} values that only grows. Elements that were never set are 0. Only changed
+ * pages are digested again.
+ */
 public final class IntColumn extends Column {
-    /** Elements a page of the usual size. */
+    /** The number of elements in a page of the default size. */
     static final int PAGE_ELEMENTS = Journal.PAGE_BYTES / Integer.BYTES;
 
     private int[] elements = new int[INITIAL_ELEMENTS];
@@ -14,11 +17,21 @@ public final class IntColumn extends Column {
         super(journal, Integer.BYTES);
     }
 
+    /**
+     * The element at an index.
+     *
+     * @throws IndexOutOfBoundsException unless the index is below the size
+     */
     public int get(int index) {
         checkIndex(index);
         return elements[index];
     }
 
+    /**
+     * Replaces the element at an index.
+     *
+     * @throws IndexOutOfBoundsException unless the index is below the size
+     */
     public void set(int index, int value) {
         checkIndex(index);
         changing(index, elements[index]);

@@ -7,28 +7,33 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command changed, so that a refusal can restore it. Shared by all collections of one replica; undoing goes back to a
- * {@link #mark()} in reverse order of change.
+ * The undo log of the current command. All collections of one replica share it. {@link #undoTo} reverts changes back to
+ * a {@link #mark()}, newest first. Only collections that a service implements itself use it directly.
  */
 public final class Journal {
-    /** A collection that can take one change back. */
+    /** A collection that can undo one change. */
     public interface Undoable {
-        /** Restores what was at an index or key before one change. */
+        /**
+         * Restores the value that an index or key had before one change. The arguments are those that were recorded.
+         */
         void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue);
     }
 
     private static final int INITIAL_CHANGES = 64;
     /**
-     * What it costs to change a number in a column, and an entry of a map, their digests at the next checkpoint included. Measured with
-     * random places in large collections: 0.2 us and 7 us.
+     * The cost in steps of changing a number in a column, and an entry of a map, including the digests at the next
+     * checkpoint. Random writes to large collections were measured at 0.2 us and 7 us.
      */
     private static final int NUMBER_STEPS = 4;
 
     private static final int ENTRY_STEPS = 150;
-    /** Compiled, a call takes a quarter of the stack that it takes interpreted, and a sorted map may still be interpreted. */
+    /**
+     * The stack depth that {@link #prepare} probes. An interpreted call takes four times the stack of a compiled one,
+     * and a sorted map may still be interpreted.
+     */
     private static final int HEADROOM_CALLS = 128;
 
-    /** The size of a page where nothing else is asked for. */
+    /** The default size of a page. */
     public static final int PAGE_BYTES = 64 << 10;
 
     private static final int PAGE_BYTES_MIN = 64;
@@ -45,11 +50,17 @@ public final class Journal {
     private long epoch;
     private long committedEpoch;
 
+    /** A journal for pages of the default size. */
     public Journal() {
         this(PAGE_BYTES);
     }
 
-    /** @param pageBytes the size of the pages of all its collections: a power of 2 from 64 bytes to 64 KiB, equal on all replicas */
+    /**
+     * A journal for smaller pages.
+     *
+     * @param pageBytes the page size of all its collections, equal on all replicas
+     * @throws IllegalArgumentException unless that is a power of 2 from 64 bytes to 64 KiB
+     */
     public Journal(int pageBytes) {
         checkArgument(
                 Integer.bitCount(pageBytes) == 1 && pageBytes >= PAGE_BYTES_MIN && pageBytes <= PAGE_BYTES,
@@ -61,7 +72,7 @@ public final class Journal {
         this.archive = new Archive(pageBytes);
     }
 
-    /** Where the logs among these collections keep their old blocks. */
+    /** The archive in which the logs among these collections keep their old blocks. */
     public Archive archive() {
         return archive;
     }
@@ -71,20 +82,20 @@ public final class Journal {
         return pageBytes;
     }
 
-    /** What the command at hand costs. */
+    /** The meter for the work of the current command. */
     public WorkMeter work() {
         return work;
     }
 
-    /** Where to go back to, for {@link #undoTo(int)}. */
+    /** A savepoint for {@link #undoTo(int)}. */
     public int mark() {
         epoch++;
         return changes;
     }
 
     /**
-     * Changes with every mark, undo and commit. The changes of one epoch are undone together or not at all. So a collection
-     * may record only the first of them, and {@link #countNumbers count} the others.
+     * A number that changes with every mark, undo and commit. The changes of one epoch are undone together or not at
+     * all. So a collection may record only the first of them, and {@link #countNumbers count} the others.
      */
     public long epoch() {
         return epoch;
@@ -101,7 +112,8 @@ public final class Journal {
     }
 
     /**
-     * To be called before a change that is recorded after it was made: what lacks memory or stack fails here, and not between the two.
+     * Call this before a change that is recorded only afterwards. A lack of memory or stack then fails here, and not
+     * between the change and its record.
      */
     public void prepare() {
         grow();
@@ -112,6 +124,7 @@ public final class Journal {
         return calls == 0 ? 0 : 1 + headroom(calls - 1);
     }
 
+    /** Records the old number at an index, and counts the work of changing a number. */
     public void record(Undoable collection, long index, long oldNumber) {
         work.count(NUMBER_STEPS);
         grow();
@@ -121,6 +134,9 @@ public final class Journal {
         changes++;
     }
 
+    /**
+     * Records the old value under a key, and counts the work of changing an entry. Null stands for no key or no value.
+     */
     public void record(Undoable collection, @Nullable Object key, @Nullable Object oldValue) {
         work.count(ENTRY_STEPS);
         grow();
@@ -130,7 +146,7 @@ public final class Journal {
         changes++;
     }
 
-    /** Takes back, newest first, all that was recorded since the mark. */
+    /** Undoes all changes that were recorded since the mark, newest first. */
     public void undoTo(int mark) {
         check(mark >= 0 && mark <= changes, "cannot undo to change %s of %s", mark, changes);
         epoch++;
@@ -142,7 +158,7 @@ public final class Journal {
         }
     }
 
-    /** The changes stand: nothing recorded so far can be undone any more. */
+    /** Makes all recorded changes final. */
     public void commit() {
         Arrays.fill(keys, 0, changes, null);
         Arrays.fill(oldValues, 0, changes, null);

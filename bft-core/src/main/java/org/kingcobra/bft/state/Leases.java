@@ -15,36 +15,44 @@ import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Places for what clients ask a service to keep: topics, queues, channels. Every place has an owner and lapses when nobody has used it for
- * long. When all are taken, a newcomer gets a place whose owner has less at stake for each of its places than the newcomer will have. The
- * owner with least yields first, and of its equals the place that was opened last. Two kinds of places are safe while they are in use, that
- * is, until they were unused for longer than the grace period: those of owners with as much at stake, and the half of all places that was
- * opened first. So keys that cost nothing lock out nobody who has something at stake, and a few coins take no more than half of what was
- * there before.
+ * Leases on things that clients ask a service to keep, such as topics, queues or channels. Each lease has an owner, and
+ * lapses when it is unused for too long.
  *
- * @param <K> names a place; immutable, its order consistent with equals
+ * <p>When all leases are taken, a newcomer displaces a lease whose owner has less stake per lease than the newcomer
+ * will have. The owner with the least yields first, and among equals the newest lease.
+ *
+ * <p>A lease is in use until it was unused for the grace period. Two kinds are safe while they are in use: those of
+ * owners with as much stake, and the older half of all leases. So keys that cost nothing cannot lock out a client with
+ * stake, and a small stake takes at most half of the existing leases.
+ *
+ * @param <K> the key of a lease. It is immutable, and its order is consistent with equals
  */
 public final class Leases<K extends Comparable<K>> {
-    /** Use is written down this many times in an idle period at the most. */
+    /** The use of a lease is recorded at most this many times in an idle period. */
     private static final int USES_WRITTEN_PER_PERIOD = 64;
-    /** What it costs to look at one place when all are taken. */
-    private static final int LOOK_STEPS = 16;
+    /** The cost in steps of examining one lease when all are taken. */
+    private static final int SCAN_STEPS = 16;
 
     private static final int SURPLUS_DIVISOR = 8;
 
     /**
-     * How many places there are and how long each is kept.
+     * The number of leases, and how long each is kept.
      *
-     * @param places in all
-     * @param placesPerOwner at the most
-     * @param idleMicros agreed time after which an unused place lapses
-     * @param graceMicros agreed time for which an unused place is safe from owners who have as much at stake
+     * @param places the most leases in all
+     * @param placesPerOwner the most leases of one owner
+     * @param idleMicros the agreed time after which an unused lease lapses
+     * @param graceMicros the agreed time for which an unused lease is safe from owners with equal stake
      */
     public record Terms(int places, int placesPerOwner, long idleMicros, long graceMicros) {
+        /**
+         * Checks the terms.
+         *
+         * @throws IllegalArgumentException if a count is below 1, or the grace is not from 0 to the idle time
+         */
         public Terms {
             checkArgument(
                     places >= 1 && placesPerOwner >= 1,
-                    "expected at least 1 place, got %s, %s",
+                    "expected at least 1 lease, got %s, %s",
                     places,
                     placesPerOwner);
             checkArgument(
@@ -55,20 +63,20 @@ public final class Leases<K extends Comparable<K>> {
         }
     }
 
-    /** Whether there is a place. */
+    /** Whether a lease was granted. */
     public enum Admission {
         ADMITTED,
-        /** The owner has as many places as one may have. */
+        /** The owner has the most leases that one owner may have. */
         QUOTA_EXHAUSTED,
-        /** All places are taken, by owners with no less at stake. */
+        /** All leases are taken, and none yields to this owner. */
         FULL
     }
 
     /**
-     * What became of a request for a place.
+     * The outcome of a request for a lease.
      *
-     * @param displaced whose place was given to the newcomer: the caller removes what was kept there
-     * @param formerOwner the owner of that place
+     * @param displaced the key whose lease went to the newcomer. The caller removes its data
+     * @param formerOwner the owner of that lease
      */
     public record Outcome<K>(Admission admission, Optional<K> displaced, Optional<ClientId> formerOwner) {
         static <K> Outcome<K> refused(Admission reason) {
@@ -98,7 +106,7 @@ public final class Leases<K extends Comparable<K>> {
             }
         };
 
-        /** The time of what began before the group knew it begins now. */
+        /** A lease that was opened before the group had a time counts as opened now. */
         Lease usedAt(long nowMicros) {
             return new Lease(owner, openedMicros == 0 ? nowMicros : openedMicros, nowMicros);
         }
@@ -137,6 +145,7 @@ public final class Leases<K extends Comparable<K>> {
     private final ReplicatedMap<Use<K>, Long> uses;
     private final ReplicatedMap<ClientId, Long> owned;
 
+    /** Declares three collections in the space, whose names begin with {@code collection}. */
     public Leases(StateSpace space, String collection, Codec<K> keys, Terms terms) {
         this.terms = terms;
         this.work = space.work();
@@ -145,9 +154,14 @@ public final class Leases<K extends Comparable<K>> {
         this.owned = space.map(collection + ".owned", Codec.CLIENT, Codec.LONG);
     }
 
-    /** Asks for a place under a key that has none. */
+    /**
+     * Requests a lease under a key. The key must have none: otherwise the replica stops, as for any broken invariant.
+     *
+     * @param nowMicros agreed time
+     * @param stakes each client's stake, usually {@code Context::stake}
+     */
     public Outcome<K> open(K key, ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes) {
-        check(!leases.contains(key), "%s has a place already", key);
+        check(!leases.contains(key), "%s has a lease already", key);
         long others = owned.getOrDefault(owner, 0L);
         if (others >= terms.placesPerOwner) {
             return Outcome.refused(Admission.QUOTA_EXHAUSTED);
@@ -167,28 +181,28 @@ public final class Leases<K extends Comparable<K>> {
         return new Outcome<>(Admission.ADMITTED, displaced, formerOwner);
     }
 
-    /** The place that yields to a newcomer with so much at stake for it. */
+    /** The lease that yields to a newcomer with this stake per lease. */
     private Optional<K> weakest(long stake, long nowMicros, ToLongFunction<ClientId> stakes) {
-        work.spend((long) LOOK_STEPS * (owned.size() + leases.size()));
+        work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
         Map<ClientId, Long> shares = shares(stakes);
         long[] opened =
                 leases.view().values().stream().mapToLong(Lease::openedMicros).toArray();
         Arrays.sort(opened);
         long laterHalfMicros = opened[opened.length / 2];
         return leases.view().entrySet().stream()
-                .map(place -> new Standing<>(
-                        shares.getOrDefault(place.getValue().owner, 0L), place.getValue(), place.getKey()))
-                .filter(place -> {
-                    boolean isUnused = place.lease.usedMicros <= nowMicros - terms.graceMicros;
-                    boolean isOfTheLaterHalf = place.lease.openedMicros >= laterHalfMicros;
-                    return place.share < stake ? isUnused || isOfTheLaterHalf : place.share == stake && isUnused;
+                .map(candidate -> new Standing<>(
+                        shares.getOrDefault(candidate.getValue().owner, 0L), candidate.getValue(), candidate.getKey()))
+                .filter(candidate -> {
+                    boolean isUnused = candidate.lease.usedMicros <= nowMicros - terms.graceMicros;
+                    boolean isOfTheLaterHalf = candidate.lease.openedMicros >= laterHalfMicros;
+                    return candidate.share < stake ? isUnused || isOfTheLaterHalf : candidate.share == stake && isUnused;
                 })
                 .min(Comparator.<Standing<K>>comparingLong(Standing::share)
-                        .thenComparingLong(place -> -place.lease.openedMicros)) // of equals the first
+                        .thenComparingLong(candidate -> -candidate.lease.openedMicros)) // Among equals, the first key wins.
                 .map(Standing::key);
     }
 
-    /** What each owner has at stake for each of its places. */
+    /** Each owner's stake per lease. */
     private Map<ClientId, Long> shares(ToLongFunction<ClientId> stakes) {
         Map<ClientId, Long> shares = new TreeMap<>();
         owned.view().forEach((owner, places) -> shares.put(owner, stakes.applyAsLong(owner) / places));
@@ -196,31 +210,31 @@ public final class Leases<K extends Comparable<K>> {
     }
 
     /**
-     * If all places are taken, the eighth of them that yields first, weakest owners first and of each what was unused for longest: for
-     * things that a service remembers by itself, without a client who could be refused. The caller removes what is kept there and closes
-     * them.
+     * The eighth of the leases that yields first, if all are taken; otherwise none. The weakest owners come first, and
+     * among equals the leases that were unused for longest. This is for data that a service keeps by itself, so that it
+     * has no client to refuse. The caller removes their data and closes them.
      */
     public List<K> surplus(ToLongFunction<ClientId> stakes) {
         if (leases.size() < terms.places) {
             return List.of();
         }
-        work.spend((long) LOOK_STEPS * (owned.size() + leases.size()));
+        work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
         Map<ClientId, Long> shares = shares(stakes);
         return uses.view().keySet().stream()
                 .map(use -> {
                     Lease lease = leases.get(use.key).orElseThrow();
                     return new Standing<>(shares.getOrDefault(lease.owner, 0L), lease, use.key);
                 })
-                .sorted(Comparator.comparingLong(Standing::share)) // stable: equals stay in order of use
+                .sorted(Comparator.comparingLong(Standing::share)) // The sort is stable, so equals stay in order of use.
                 .limit(Math.max(1, terms.places / SURPLUS_DIVISOR))
                 .map(Standing::key)
                 .toList();
     }
 
-    /** A place and what its owner has at stake for it. */
+    /** A lease, and its owner's stake per lease. */
     private record Standing<K>(long share, Lease lease, K key) {}
 
-    /** Notes that a place was used; nothing happens to one that does not exist. */
+    /** Records that a lease was used. An unknown key is ignored. */
     public void use(K key, long nowMicros) {
         leases.get(key)
                 .filter(lease -> nowMicros - lease.usedMicros > terms.idleMicros / USES_WRITTEN_PER_PERIOD)
@@ -233,7 +247,11 @@ public final class Leases<K extends Comparable<K>> {
         uses.put(new Use<>(lease.usedMicros, key), 0L);
     }
 
-    /** Gives a place back. */
+    /**
+     * Ends a lease.
+     *
+     * @throws java.util.NoSuchElementException if the key has none
+     */
     public void close(K key) {
         Lease lease = leases.get(key).orElseThrow();
         leases.remove(key);
@@ -244,31 +262,32 @@ public final class Leases<K extends Comparable<K>> {
         } else {
             owned.put(lease.owner, left);
         }
-        check(leases.size() == uses.size(), "%s places and %s uses", leases.size(), uses.size());
+        check(leases.size() == uses.size(), "%s leases and %s uses", leases.size(), uses.size());
     }
 
+    /** The owner of a lease; empty if the key has none. */
     public Optional<ClientId> owner(K key) {
         return leases.get(key).map(Lease::owner);
     }
 
-    /** How many places an owner has. */
+    /** The number of an owner's leases. */
     public long placesOf(ClientId owner) {
         return owned.getOrDefault(owner, 0L);
     }
 
     /**
-     * Places that have lapsed, longest unused first, so many at the most: the caller removes what is kept there and closes them. A place
-     * that was taken before the group knew the time is used now.
+     * At most {@code most} lapsed leases, longest unused first. The caller removes their data and closes them. A lease
+     * that was opened before the group had a time counts as used now.
      */
     public List<K> lapsed(long nowMicros, int most) {
         if (uses.size() == 0 || uses.view().firstKey().micros > Math.max(0, nowMicros - terms.idleMicros)) {
             return List.of();
         }
-        List<K> timeless = uses.view().keySet().stream()
+        List<K> undated = uses.view().keySet().stream()
                 .takeWhile(use -> use.micros == 0)
                 .map(Use::key)
                 .toList();
-        timeless.forEach(key -> use(key, nowMicros));
+        undated.forEach(key -> use(key, nowMicros));
         return uses.view().keySet().stream()
                 .takeWhile(use -> use.micros <= nowMicros - terms.idleMicros)
                 .limit(most)
@@ -276,6 +295,7 @@ public final class Leases<K extends Comparable<K>> {
                 .toList();
     }
 
+    /** The number of leases. */
     public int size() {
         return leases.size();
     }

@@ -4,9 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** Numbers in a dense array that only grows; elements not yet set are 0. Digested page by page, only where changed. */
+/**
+ * A replicated dense array of {@code long} values that only grows. Elements that were never set are 0. Only changed
+ * pages are digested again.
+ */
 public final class LongColumn extends Column {
-    /** Elements a page of the usual size. */
+    /** The number of elements in a page of the default size. */
     static final int PAGE_ELEMENTS = Journal.PAGE_BYTES / Long.BYTES;
 
     private long[] elements = new long[INITIAL_ELEMENTS];
@@ -15,11 +18,21 @@ public final class LongColumn extends Column {
         super(journal, Long.BYTES);
     }
 
+    /**
+     * The element at an index.
+     *
+     * @throws IndexOutOfBoundsException unless the index is below the size
+     */
     public long get(int index) {
         checkIndex(index);
         return elements[index];
     }
 
+    /**
+     * Replaces the element at an index.
+     *
+     * @throws IndexOutOfBoundsException unless the index is below the size
+     */
     public void set(int index, long value) {
         checkIndex(index);
         changing(index, elements[index]);
@@ -27,8 +40,10 @@ public final class LongColumn extends Column {
     }
 
     /**
-     * Reads the first so many pairs. Pair i is elements 2i and 2i + 1, which share a cache line. This is much faster than
-     * single reads, because the cache misses overlap.
+     * Reads the pairs that the first {@code count} elements of {@code pairs} name. Pair i is elements 2i and 2i + 1,
+     * which share a cache line. This is much faster than single reads, because the cache misses overlap.
+     *
+     * @throws IndexOutOfBoundsException if a pair lies beyond the column
      */
     public void getPairs(int[] pairs, int count, long[] firsts, long[] seconds) {
         int all = size() / 2;
@@ -40,7 +55,11 @@ public final class LongColumn extends Column {
         }
     }
 
-    /** Writes the first so many pairs, in order. */
+    /**
+     * Writes pairs in order, as {@link #getPairs} reads them.
+     *
+     * @throws IndexOutOfBoundsException if a pair lies beyond the column
+     */
     public void setPairs(int[] pairs, int count, long[] firsts, long[] seconds) {
         changingPairs(pairs, count, elements);
         for (int i = 0; i < count; i++) {

@@ -1,6 +1,6 @@
 package org.kingcobra.bft.state;
 
-/** A snapshot or a part of one does not decode; the message says what was expected. */
+/** A snapshot, or a part of one, does not decode. The message describes the expected form. */
 public final class MalformedStateException extends Exception {
     public MalformedStateException(String message) {
         super(message);

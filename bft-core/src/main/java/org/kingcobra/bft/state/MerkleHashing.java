@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
-/** Hashes the nodes of a {@link MerkleLog}. A first byte tells leaves from inner nodes (RFC 6962, 2.1). Not thread-safe. */
+/**
+ * Hashes the nodes of a {@link MerkleLog}. A first byte distinguishes leaves from inner nodes (RFC 6962, 2.1). Not
+ * thread-safe.
+ */
 public final class MerkleHashing {
     private static final byte LEAF = 0;
     private static final byte NODE = 1;
@@ -36,12 +39,12 @@ public final class MerkleHashing {
     /** The node that a path of siblings leads to, from the node at an index of its level. */
     public Digest climb(Digest start, long index, List<Digest> path) {
         byte[] pair = Arrays.copyOf(start.bytes().toByteArray(), 2 * Digest.BYTES);
-        long place = index;
+        long position = index;
         for (Digest sibling : path) {
             sibling.bytes().copyTo(pair, Digest.BYTES);
-            int left = (int) (place & 1) * Digest.BYTES;
+            int left = (int) (position & 1) * Digest.BYTES;
             node(pair, left, Digest.BYTES - left, 0);
-            place >>= 1;
+            position >>= 1;
         }
         return new Digest(ByteString.copyFrom(pair, 0, Digest.BYTES));
     }

@@ -17,11 +17,12 @@ import org.kingcobra.bft.model.Digest;
  * <p>This is a building block for a {@link ReplicatedCollection}, which does the journaling.
  */
 public final class MerkleLog {
+    /** The size of the largest block. */
     public static final int BLOCK_BYTES_MAX = 2_048;
 
     /** The tiles of one height above the blocks. */
     private final class Tier {
-        /** Those after the archived ones. */
+        /** The tiles after the archived ones. */
         private final List<Tile> tiles = new ArrayList<>();
 
         private long archived;
@@ -123,7 +124,7 @@ public final class MerkleLog {
         }
     }
 
-    /** The present blocks will not be truncated. Moves old tiles to the archive. */
+    /** Makes the present blocks final, and moves old tiles to the archive. */
     public void commit() {
         long due = firstResident() >> height;
         for (int i = 0; tier(i).archived < due; i++) {
@@ -221,7 +222,11 @@ public final class MerkleLog {
         return pages;
     }
 
-    /** Replaces the contents by what {@link #pages} returned. Reads no file. */
+    /**
+     * Replaces the contents by what {@link #pages} returned. Reads no file.
+     *
+     * @throws MalformedStateException if the pages are not those of a log
+     */
     public void restore(List<Page> pages) throws MalformedStateException {
         tiers.clear();
         size = 0;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A piece of a state as it was at one moment. Its bytes stay where they are until the state changes there or somebody asks for them;
- * its digest is computed once. Pages with equal bytes are equal. One thread at a time.
+ * A piece of a state at one moment. Its bytes are copied only when they are requested, or when that part of the state
+ * changes. Its digest is computed once. Pages with equal bytes are equal. Not thread-safe.
  */
 public final class Page {
     /** Makes the bytes of a page. */
@@ -18,11 +18,12 @@ public final class Page {
     public interface Source {
         ByteString bytes();
 
+        /** The digest of the bytes. */
         default Digest digest() {
             return Digest.of(bytes());
         }
 
-        /** The memory that it takes beside the state itself. */
+        /** The bytes of memory that the source takes beside the state itself. */
         default long copiedBytes() {
             return 0;
         }
@@ -46,7 +47,7 @@ public final class Page {
     }
 
     /**
-     * A page whose bytes are made each time from what it was made of.
+     * A page whose bytes are produced on each request.
      *
      * @param source gives equal bytes until {@link #changing()} is called
      */
@@ -59,12 +60,12 @@ public final class Page {
         digest = equal.digest();
     }
 
-    /** As {@link #from(Source)}, where the bytes are at hand. */
+    /** As {@link #from(Source)}, with bytes that are known already. */
     static Page from(Source source, ByteString copy) {
         return new Page(source, copy, Digest.of(copy));
     }
 
-    /** Gives back the memory of bytes that can be made again. */
+    /** Frees the bytes if the source can produce them again. */
     void forgetCopy() {
         if (source != null) {
             copy = null;
@@ -75,6 +76,7 @@ public final class Page {
         return digest != null;
     }
 
+    /** The digest of the bytes. It is computed on the first call. */
     public Digest digest() {
         if (digest == null) {
             digest = copy == null && source != null ? source.digest() : Digest.of(bytes());
@@ -82,19 +84,20 @@ public final class Page {
         return digest;
     }
 
+    /** The bytes of the page. They may be produced anew for each call. */
     public ByteString bytes() {
         return copy != null
                 ? copy
-                : Objects.requireNonNull(source, "expected a page that somebody keeps")
+                : Objects.requireNonNull(source, "expected a page that a snapshot holds")
                         .bytes();
     }
 
-    /** Somebody keeps this page: its bytes must outlive the state that they are of. */
+    /** Marks the page as part of a snapshot, so its bytes must outlive changes of the state. */
     void hold() {
         isHeld = true;
     }
 
-    /** The state is about to change where this page's bytes are. Copies them if somebody keeps the page. */
+    /** Reports that this part of the state is about to change. The page copies its bytes if a snapshot holds it. */
     public void changing() {
         if (!isHeld) {
             copy = null;

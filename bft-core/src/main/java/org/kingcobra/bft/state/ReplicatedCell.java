@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.Page.PageList;
 
-/** One immutable value. */
+/** One replicated, immutable value. {@link StateSpace#cell} creates it. */
 public final class ReplicatedCell<V> implements ReplicatedCollection, Journal.Undoable {
     private final Journal journal;
     private final Codec<V> codec;
@@ -21,7 +21,11 @@ public final class ReplicatedCell<V> implements ReplicatedCollection, Journal.Un
         return value;
     }
 
-    /** What the codec refuses is an {@link IllegalArgumentException}. */
+    /**
+     * Replaces the value.
+     *
+     * @throws IllegalArgumentException if the codec refuses it
+     */
     public void set(V newValue) {
         codec.check(newValue);
         journal.record(this, null, value);

@@ -8,15 +8,14 @@ import org.kingcobra.bft.state.Page.PageList;
 /** One named part of a service's state. */
 public interface ReplicatedCollection {
     /**
-     * The contents as they are now, and as these pages stay however the contents change. Equal contents give equal pages, regardless of history.
-     * Costs what has changed
-     * since the last time, and little for each page: a page copies its bytes when they are asked for, or are about to change.
+     * The contents as pages, which later changes must not affect. Equal contents give equal pages, regardless of
+     * history. The cost should grow with the changes since the last call, and be small for each unchanged page.
      */
     List<Page> pages();
 
     /**
-     * Does in advance what would make the next {@link #pages()} slow. The host calls this between checkpoints that are far
-     * apart. It changes neither the contents nor their pages.
+     * Does work in advance that would make the next {@link #pages()} slow. The executor calls this between checkpoints
+     * that are far apart. It changes neither the contents nor their pages.
      */
     default void updatePages() {}
 
@@ -25,12 +24,19 @@ public interface ReplicatedCollection {
         return ownRoot().orElseGet(() -> digestOf(pages()));
     }
 
-    /** The {@link #root} of a collection that does not take that of its pages: one that gives proofs of smaller parts. */
+    /**
+     * The {@link #root} of a collection that computes its own, for example to prove single entries. Empty if the root
+     * follows from the pages.
+     */
     default Optional<Digest> ownRoot() {
         return Optional.empty();
     }
 
-    /** Replaces the contents by what {@link #pages()} gave. Nothing is journaled. */
+    /**
+     * Replaces the contents by pages that {@link #pages()} returned. Nothing is journaled.
+     *
+     * @throws MalformedStateException if the pages do not decode
+     */
     void restore(List<Page> pages) throws MalformedStateException;
 
     /** A digest over the digests of pages, which are brought up to date. */

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map of immutable values.
+ * A replicated, sorted map of immutable values. {@link StateSpace#map} creates it.
  *
  * @param <K> immutable, its order consistent with equals
  */
@@ -44,7 +44,11 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
         return entries.containsKey(key);
     }
 
-    /** Takes the place of an earlier value, if there is one; what a codec refuses is an {@link IllegalArgumentException}. */
+    /**
+     * Adds or replaces an entry.
+     *
+     * @throws IllegalArgumentException if a codec refuses the key or the value
+     */
     public void put(K key, V value) {
         keys.check(key);
         values.check(value);
@@ -116,7 +120,7 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
         }
     }
 
-    /** What its pages are made of. */
+    /** The entries, as the pages read them. */
     private final class Contents implements EntryPages.Entries<K, V> {
         @Override
         public ByteString encodeKey(K key) {

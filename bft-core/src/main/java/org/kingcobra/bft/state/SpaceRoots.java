@@ -12,18 +12,23 @@ import org.kingcobra.bft.internal.wire.SpaceRootsMessage;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The roots of a space's collections, by name: they open the space's own root. A verifier that trusts that root recomputes it from these and
- * then believes each of them, so that a proof which leads to one collection's root leads on to what a group certifies. A space of
- * another service with other collections recomputes to another root.
+ * The roots of a space's collections, by name. The space's own root is their digest. A verifier that trusts that root
+ * recomputes it from these, and can then trust each of them. So a proof that leads to one collection's root extends to
+ * the root that the group certifies.
  */
 public record SpaceRoots(Map<String, Digest> byCollection) {
-    /** Collections of one space: far more than any service has, few enough for anybody to hash. */
+    /** The most collections of one space. It is far more than any service has, and few enough to hash cheaply. */
     public static final int COLLECTIONS_MAX = 1_024;
 
-    /** Total on the way back: ascending names, each once, and whole digests, or a reason. */
+    /** Decodes only ascending, distinct names with whole digests. */
     public static final Codec<SpaceRoots> CODEC =
             Codec.message(SpaceRootsMessage.parser(), SpaceRoots::toMessage, SpaceRoots::of);
 
+    /**
+     * Sorts and copies the roots.
+     *
+     * @throws IllegalArgumentException if there are more than {@link #COLLECTIONS_MAX}
+     */
     public SpaceRoots {
         byCollection = ImmutableSortedMap.copyOf(byCollection);
         checkArgument(
@@ -50,6 +55,7 @@ public record SpaceRoots(Map<String, Digest> byCollection) {
         space.addSized(name).add(root);
     }
 
+    /** The root of one collection; empty if the space has none of this name. */
     public Optional<Digest> of(String collection) {
         return Optional.ofNullable(byCollection.get(collection));
     }

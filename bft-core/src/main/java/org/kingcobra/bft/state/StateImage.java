@@ -10,14 +10,14 @@ import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
 
 /**
- * A whole state as it was at one moment, page by page. It stays as it is while the state goes on, and takes the memory of those pages
- * that have changed since.
+ * A whole state at one moment, page by page. Later changes of the state do not affect it. It takes the memory of the
+ * pages that have changed since.
  *
- * @param summary a {@link StateSummary}: the sequence, the roots of all parts, and whose pages follow
- * @param pages never one piece: a state may be larger than any array
+ * @param summary the encoded sequence, chain head, roots and {@link #layout}
+ * @param pages the contents in pieces, because a state may be larger than any array
  */
 public record StateImage(ByteString summary, List<Page> pages) {
-    /** With bytes of its own, for another thread. */
+    /** A copy that shares no bytes with the live state, for use in another thread. */
     public StateImage copy() {
         return new StateImage(
                 summary, pages.stream().map(page -> Page.of(page.bytes())).toList());
@@ -54,7 +54,11 @@ public record StateImage(ByteString summary, List<Page> pages) {
         }
     }
 
-    /** The pages of each collection, by names such as "ledger/coins.state": for people who compare states. */
+    /**
+     * The pages of each collection, by names such as "ledger/coins.state", for comparing states.
+     *
+     * @throws IllegalStateException if the summary does not decode
+     */
     public SortedMap<String, List<Page>> byCollection() {
         StateSummary read;
         try {

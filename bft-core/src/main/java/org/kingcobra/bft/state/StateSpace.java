@@ -17,7 +17,13 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
 
-/** The replicated state of one service: named collections that share the replica's journal. */
+/**
+ * The replicated state of one service: named collections that share the replica's journal.
+ *
+ * <p>A service declares its collections in its mount's factory. Each declaration throws
+ * {@link IllegalArgumentException} for a name that is taken, and {@link IllegalStateException} after the factory has
+ * returned.
+ */
 public final class StateSpace {
     private final String name;
     private final Journal journal;
@@ -31,6 +37,7 @@ public final class StateSpace {
 
     private record Initial(int pages, Digest root) {}
 
+    /** An empty space. The executor creates one for each mount. */
     public StateSpace(String name, Journal journal) {
         this.name = name;
         this.journal = journal;
@@ -47,27 +54,30 @@ public final class StateSpace {
         return version;
     }
 
-    /** A sorted map of immutable values. */
+    /** Declares a sorted map of immutable values. */
     public <K extends Comparable<K>, V> ReplicatedMap<K, V> map(String collection, Codec<K> keys, Codec<V> values) {
         return add(collection, new ReplicatedMap<>(journal, keys, values));
     }
 
-    /** One immutable value. */
+    /** Declares one immutable value. */
     public <V> ReplicatedCell<V> cell(String collection, Codec<V> values, V initial) {
         return add(collection, new ReplicatedCell<>(journal, values, initial));
     }
 
-    /** Numbers by dense index. */
+    /** Declares a dense array of {@code long} values. */
     public LongColumn longs(String collection) {
         return add(collection, new LongColumn(journal));
     }
 
-    /** Small numbers by dense index. */
+    /** Declares a dense array of {@code int} values. */
     public IntColumn ints(String collection) {
         return add(collection, new IntColumn(journal));
     }
 
-    /** A collection of the service's own making. */
+    /**
+     * Declares a collection that the service implements itself. Its changes can be undone only if it implements
+     * {@link Journal.Undoable}.
+     */
     public <C extends ReplicatedCollection> C add(String collection, C contents) {
         checkState(
                 !isSealed,
@@ -81,41 +91,46 @@ public final class StateSpace {
         return contents;
     }
 
-    /** A state that is kept elsewhere and is one page: digested whole, not journaled. */
+    /**
+     * Declares state that lives outside the space. It is read and digested as a whole, and its changes cannot be
+     * undone.
+     */
     public void whole(String collection, Supplier<ByteString> read, Consumer<ByteString> write) {
         add(collection, new WholeState(read, write, journal.pageBytes()));
     }
 
-    /** Where a service counts what a command costs beside its changes. */
+    /** The meter on which a service counts a command's work beside its changes. */
     public WorkMeter work() {
         return journal.work();
     }
 
-    /** Whether the journal can take back all that a command changes here. */
+    /** Whether the journal can undo all changes in this space. */
     public boolean isJournaled() {
         return isJournaled;
     }
 
-    /** For collections of a service's own making. */
+    /** The journal, for collections that a service implements itself. */
     public Journal journal() {
         return journal;
     }
 
+    /** The name of the service's mount. */
     public String name() {
         return name;
     }
 
-    /** For the host: ends the declarations, and returns the names of all collections in ascending order. */
+    /** For the executor: ends the declarations, and returns the names of all collections in ascending order. */
     public List<String> seal() {
         isSealed = true;
         return List.copyOf(collections.keySet());
     }
 
     /**
-     * For the host: puts a version in force. A collection that is not recorded is part of the state only while it differs
-     * from what was declared. So code that has gained a collection has the same state as code that lacks it.
+     * For the executor: puts a version in force. A collection that is not recorded is part of the state only while it
+     * differs from its initial contents. So code that has gained a collection has the same state as code that lacks it.
      *
-     * @param recorded the collections that every replica has. Once a command has run, later calls name at least the same
+     * @param recorded the collections that every replica has. Once a command has run, later calls name at least the
+     *     same
      */
     public void enter(int newVersion, Collection<String> recorded) {
         version = newVersion;
@@ -142,7 +157,7 @@ public final class StateSpace {
                 && contents.root().equals(initial.root());
     }
 
-    /** The root of each collection, by name; brings what changed up to date. */
+    /** The root of each collection, by name. Changed pages are digested first. */
     public SpaceRoots roots() {
         return new SpaceRoots(rootByName());
     }
@@ -156,21 +171,23 @@ public final class StateSpace {
         return Maps.transformValues(inState(), ReplicatedCollection::root);
     }
 
-    /** For the host: see {@link ReplicatedCollection#updatePages}. */
+    /** For the executor: see {@link ReplicatedCollection#updatePages}. */
     public void updatePages() {
         collections.values().forEach(ReplicatedCollection::updatePages);
     }
 
-    /** Adds the contents of all collections as they are now. */
+    /** For the executor: adds the current contents of all collections to a frozen state. */
     public void addTo(FrozenState state) {
         state.beginSpace(name);
         inState().forEach(state::add);
     }
 
     /**
-     * Replaces all contents by what {@link #addTo} gave; on failure the space is unusable and must be thrown away.
+     * For the executor: replaces all contents by those that {@link #addTo} wrote. After a failure the space is
+     * unusable.
      *
-     * @param pages those of this space come first, and are taken out
+     * @param pages this space's pages come first, and are consumed
+     * @throws MalformedStateException if the layout names other collections, or a collection does not decode
      */
     public void restore(StateImage.SpaceLayout layout, Iterator<Page> pages) throws MalformedStateException {
         List<String> found = layout.collections().stream()
@@ -198,7 +215,7 @@ public final class StateSpace {
         }
     }
 
-    @SuppressWarnings("IllegalCatch") // the boundary to codecs and state machines that others write
+    @SuppressWarnings("IllegalCatch") // Codecs and state machines of users may throw anything.
     private void restore(String collection, List<Page> pages) throws MalformedStateException {
         try {
             Objects.requireNonNull(collections.get(collection)).restore(pages);
@@ -210,7 +227,7 @@ public final class StateSpace {
         }
     }
 
-    /** A state of the user's own that gives and takes its bytes as a whole, once a checkpoint. */
+    /** State outside the space, which is read and written as a whole. It is read once for each checkpoint. */
     record WholeState(Supplier<ByteString> read, Consumer<ByteString> write, int pageBytes)
             implements ReplicatedCollection {
         @Override

@@ -38,8 +38,8 @@ final class Tile {
     }
 
     /** The offset of a node among all nodes, in bytes. */
-    static int nodeAt(int level, int place) {
-        return (((2 * place + 1) << level) - 1) * Digest.BYTES;
+    static int nodeAt(int level, int position) {
+        return (((2 * position + 1) << level) - 1) * Digest.BYTES;
     }
 
     static int offsetsAt(int height) {
@@ -55,7 +55,7 @@ final class Tile {
     }
 
     void addBlock(byte[] block, int length) {
-        makeRoom();
+        ensureCapacity();
         int start = offsets[size];
         int end = start + Character.BYTES + length;
         if (end > blocks.length) {
@@ -70,12 +70,12 @@ final class Tile {
     }
 
     void addRoot(Digest root) {
-        makeRoom();
+        ensureCapacity();
         root.bytes().copyTo(nodes, nodeAt(0, size));
         completeNodes();
     }
 
-    private void makeRoom() {
+    private void ensureCapacity() {
         if (size + 1 == offsets.length) {
             int leaves = Math.max(2, 2 * size);
             nodes = Arrays.copyOf(nodes, nodeAt(0, leaves));
@@ -85,8 +85,8 @@ final class Tile {
 
     private void completeNodes() {
         for (int level = 0; (size >> level & 1) == 1; level++) {
-            int place = size >> level;
-            hashing.node(nodes, nodeAt(level, place - 1), nodeAt(level, place), nodeAt(level + 1, place >> 1));
+            int position = size >> level;
+            hashing.node(nodes, nodeAt(level, position - 1), nodeAt(level, position), nodeAt(level + 1, position >> 1));
         }
         size++;
     }
@@ -96,8 +96,8 @@ final class Tile {
         pages.subList(Math.min(pages.size(), size / pageBlocks()), pages.size()).clear();
     }
 
-    Digest node(int level, int place) {
-        return new Digest(ByteString.copyFrom(nodes, nodeAt(level, place), Digest.BYTES));
+    Digest node(int level, int position) {
+        return new Digest(ByteString.copyFrom(nodes, nodeAt(level, position), Digest.BYTES));
     }
 
     Digest root() {
@@ -137,7 +137,7 @@ final class Tile {
         return Page.of(ByteString.copyFrom(blocks, offsets[from], offsets[to] - offsets[from]));
     }
 
-    /** The next block of a page or file; empty if the bytes are none. */
+    /** The next block of a page or file; empty if the bytes hold none. */
     static Optional<byte[]> nextBlock(ByteBuffer bytes) {
         int length = bytes.remaining() < Character.BYTES ? 0 : bytes.getChar();
         if (length == 0 || length > Math.min(bytes.remaining(), MerkleLog.BLOCK_BYTES_MAX)) {

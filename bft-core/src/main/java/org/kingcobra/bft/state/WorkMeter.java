@@ -6,10 +6,12 @@ import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Measures what the command at hand costs a replica, and ends a command that costs more than its client may ask of one batch. A step is
- * about 20 ns of computing, or 50 ns where memory is cold. Steps are counted, never timed, so that every replica ends the same commands.
- * Changes of replicated collections are counted by themselves, as is what a command emits and publishes. A service counts what it does
- * beside them, such as a search or a proof, before it does it.
+ * Counts the work of the current command, and ends a command that exceeds its client's share of a batch. A step is
+ * about 20 ns of computing, or 50 ns with cold memory. Steps are counted, never timed, so every replica ends the same
+ * commands.
+ *
+ * <p>Changes of replicated collections and events are counted automatically. A service counts its other work, such as a
+ * search or a proof, before it does that work.
  */
 public final class WorkMeter {
     private long stepsLeft = Long.MAX_VALUE;
@@ -17,18 +19,18 @@ public final class WorkMeter {
     private Optional<Payer> payer = Optional.empty();
 
     /**
-     * The client that is charged for the lasting bytes of the command at hand.
+     * The client that is charged for the lasting bytes of the current command.
      *
      * @param hasQuota false in a timer, which is never refused for its bytes
      */
     public record Payer(ClientId client, boolean hasQuota) {}
 
-    /** Empty for work of the group itself. */
+    /** The payer of the current command; empty for work of the group itself. */
     public Optional<Payer> payer() {
         return payer;
     }
 
-    /** For the host: names the payer until the next {@link #start}. */
+    /** For the executor: names the payer until the next {@link #start}. */
     public void chargeTo(ClientId client, boolean hasQuota) {
         payer = Optional.of(new Payer(client, hasQuota));
     }
@@ -36,7 +38,9 @@ public final class WorkMeter {
     /**
      * Counts work that is about to be done.
      *
-     * @throws ExhaustedException if the command may not cost so much; the host takes back what it did. Not to be caught by services
+     * @throws ExhaustedException if the command has too few steps left. The executor undoes the command, so a service
+     *     must not catch it
+     * @throws IllegalArgumentException if the steps are negative
      */
     public void spend(long steps) {
         checkArgument(steps >= 0, "expected at least 0 steps, got %s", steps);
@@ -52,24 +56,24 @@ public final class WorkMeter {
         stepsLeft -= steps;
     }
 
-    /** For the host: the next command may cost so much. */
+    /** For the executor: begins a command that may cost this many steps. */
     public void start(long steps) {
         stepsLeft = steps;
         exhausted = false;
         payer = Optional.empty();
     }
 
-    /** Whether the command has asked for more than there was, even if the service caught the exception. */
+    /** Whether the command has asked for more steps than were left, even if the service caught the exception. */
     public boolean isExhausted() {
         return exhausted;
     }
 
-    /** What the command may still cost; below 0 if it ended in changes that cost more. */
+    /** The steps that the command may still spend. It is negative if its last changes exceeded the budget. */
     public long stepsLeft() {
         return stepsLeft;
     }
 
-    /** The command at hand costs more than its client may ask of this batch. */
+    /** The current command costs more than its client may ask of this batch. */
     public static final class ExhaustedException extends RuntimeException {
         private ExhaustedException() {
             super("the command costs more work than its client may ask of one batch", null, false, false);

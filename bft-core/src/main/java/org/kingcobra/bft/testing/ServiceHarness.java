@@ -51,8 +51,8 @@ import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.verify.ProofFile;
 
 /**
- * One replica host in the calling thread, for unit tests of services, the user's own included: real envelopes, real signatures, no
- * group, no threads. Pure: the same calls give the same replies and roots in every run.
+ * Runs services in the calling thread, for their unit tests. It uses the real executor, envelopes and signatures, but
+ * no group and no threads. The same calls give the same replies and roots in every run.
  *
  * <p>A group turns a service's exception into the reply {@code SERVICE_FAILED}, which a test easily overlooks. So the
  * harness rethrows it after the batch, unless the test has called {@link #expectingFailures()}.
@@ -70,7 +70,7 @@ public final class ServiceHarness {
     private static final Genesis GENESIS =
             new Genesis(ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]), List.of(REPLICA.id()));
 
-    private final BatchExecutor host;
+    private final BatchExecutor executor;
     private final Map<ClientId, Long> operationCounts = new TreeMap<>();
     private final List<TopicEvent> events = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
@@ -82,9 +82,14 @@ public final class ServiceHarness {
     private ServiceHarness(List<Mount> mounts) {
         this.mounts = mounts;
         EnvelopeCheck check = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
-        host = new BatchExecutor(GENESIS, check, mounts);
+        executor = new BatchExecutor(GENESIS, check, mounts);
     }
 
+    /**
+     * A harness with these services, each in its newest version.
+     *
+     * @throws IllegalArgumentException if two mounts share a tag, a name or the name of a request
+     */
     public static ServiceHarness with(Mount... mounts) {
         return new ServiceHarness(List.of(mounts));
     }
@@ -100,32 +105,34 @@ public final class ServiceHarness {
         return Identities.wellKnown(name);
     }
 
+    /** The genesis of every harness: one well-known replica, and no authority. */
     public static Genesis genesis() {
         return GENESIS;
     }
 
+    /** The id of {@link #genesis()}, which envelopes for a harness must name. */
     public static Digest groupId() {
         return GENESIS.groupId();
     }
 
     /** The number of batches so far. */
     public long sequence() {
-        return host.sequence();
+        return executor.sequence();
     }
 
     /** A digest of all batches so far and their replies. */
     public Digest chainHead() {
-        return host.chainHead();
+        return executor.chainHead();
     }
 
     /** Agreed time, in microseconds since the epoch. */
     public long agreedTimeMicros() {
-        return host.agreedTimeMicros();
+        return executor.agreedTimeMicros();
     }
 
     /** The whole state as it is now. Equal states give equal images. */
     public StateImage snapshot() {
-        return host.snapshot();
+        return executor.snapshot();
     }
 
     /**
@@ -134,7 +141,7 @@ public final class ServiceHarness {
      * @throws ClassCastException if it has another class
      */
     public <T> T unwrap(Class<T> type) {
-        return type.cast(host);
+        return type.cast(executor);
     }
 
     /** A client whose calls run at once, in the calling thread. Its listeners are called before the command returns. */
@@ -148,42 +155,42 @@ public final class ServiceHarness {
     }
 
     /** Signs one operation with the identity's next number, orders it alone and executes it. */
-    public Reply execute(Identity who, int service, ByteString payload) {
-        return executeTogether(who, service, List.of(payload)).get(0);
+    public Reply execute(Identity signer, int service, ByteString payload) {
+        return executeTogether(signer, service, List.of(payload)).get(0);
     }
 
     /** As {@link #execute(Identity, int, ByteString)}, for a typed request. A query is ordered too. */
-    public Reply execute(Identity who, Request<?> request) {
-        return execute(who, NamedRequest.TAG, NamedRequest.payloadOf(request));
+    public Reply execute(Identity signer, Request<?> request) {
+        return execute(signer, NamedRequest.TAG, NamedRequest.payloadOf(request));
     }
 
-    /** As {@link #execute}, several operations in one envelope. */
-    public List<Reply> executeTogether(Identity who, int service, List<ByteString> payloads) {
-        return order(sign(who, service, payloads));
+    /** As {@link #execute}, for several operations in one envelope. */
+    public List<Reply> executeTogether(Identity signer, int service, List<ByteString> payloads) {
+        return order(sign(signer, service, payloads));
     }
 
-    private ByteString sign(Identity who, int service, List<ByteString> payloads) {
-        long first = operationCounts.getOrDefault(who.id(), 0L) + 1;
-        operationCounts.put(who.id(), first + payloads.size() - 1);
+    private ByteString sign(Identity signer, int service, List<ByteString> payloads) {
+        long first = operationCounts.getOrDefault(signer.id(), 0L) + 1;
+        operationCounts.put(signer.id(), first + payloads.size() - 1);
         List<RequestedOperation> operations = payloads.stream()
                 .map(payload -> new RequestedOperation(service, payload))
                 .toList();
-        return new EnvelopeSigner(GENESIS.groupId(), who).sign(first, first, operations);
+        return new EnvelopeSigner(GENESIS.groupId(), signer).sign(first, first, operations);
     }
 
-    /** Orders any bytes as an envelope; no replies if they are none. */
+    /** Orders any bytes as an envelope, and executes it. There are no replies if the bytes are not a valid envelope. */
     public List<Reply> order(ByteString envelope) {
         return orderTogether(List.of(envelope));
     }
 
-    /** As {@link #order}, several in one batch. */
+    /** As {@link #order}, for several envelopes in one batch. */
     public List<Reply> orderTogether(List<ByteString> envelopes) {
         return deliver(apply(envelopes));
     }
 
     private Execution apply(List<ByteString> envelopes) {
         List<byte[]> batch = envelopes.stream().map(ByteString::toByteArray).toList();
-        return host.apply(DecidedBatch.wrapping(host.sequence() + 1, batch));
+        return executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, batch));
     }
 
     /** The harness is a group of one replica, whose signature is a quorum. */
@@ -199,7 +206,7 @@ public final class ServiceHarness {
             ProofFile file = ProofFile.of(ProofFile.Kind.RECEIPT, ConfigurationChain.of(GENESIS), parts);
             return Receipt.of(reply, execution.sequence(), file.encode());
         } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError("the host's own attestation must parse", e);
+            throw new AssertionError("the executor's own attestation must parse", e);
         }
     }
 
@@ -229,8 +236,8 @@ public final class ServiceHarness {
 
     /** Answers a query from the current state, without ordering it. */
     public Reply read(int service, ByteString query) {
-        Reply reply = host.read(service, query);
-        record(host.takeFailures());
+        Reply reply = executor.read(service, query);
+        record(executor.takeFailures());
         return reply;
     }
 
@@ -243,14 +250,14 @@ public final class ServiceHarness {
         }
     }
 
-    /** Brings agreed time to a later moment by an ordered clock reading. */
+    /** Advances agreed time to a later moment, in microseconds since the epoch, by an ordered clock reading. */
     public Reply advanceTo(long epochMicros) {
         return execute(REPLICA, CoreCommands.TAG, CoreCommands.clockReading(epochMicros));
     }
 
     /** Lets agreed time pass, which fires the timers that fall due. It begins at the epoch. */
     public void advance(Duration duration) {
-        advanceTo(host.agreedTimeMicros() + TimeUnit.MICROSECONDS.convert(duration))
+        advanceTo(executor.agreedTimeMicros() + TimeUnit.MICROSECONDS.convert(duration))
                 .orThrow();
     }
 
@@ -261,7 +268,7 @@ public final class ServiceHarness {
      * @throws IllegalArgumentException if the mount lacks the version, or an earlier call has named a newer one
      */
     public void switchTo(int tag, int version) {
-        ByteString announcement = host.announcementUpTo(each -> each == tag ? version : versionInForce(each));
+        ByteString announcement = executor.announcementUpTo(each -> each == tag ? version : versionInForce(each));
         execute(REPLICA, CoreCommands.TAG, announcement).orThrow();
         checkArgument(
                 versionInForce(tag) == version,
@@ -271,32 +278,40 @@ public final class ServiceHarness {
     }
 
     private int versionInForce(int tag) {
-        return host.services().stream()
+        return executor.services().stream()
                 .filter(service -> service.tag() == tag)
                 .mapToInt(ServiceStatus::versionInForce)
                 .sum();
     }
 
-    /** The mounted service of this class, to look at. */
+    /**
+     * The mounted service of this class, for reading only.
+     *
+     * @throws IllegalStateException if none is mounted
+     */
     public <S> S service(Class<S> type) {
-        return host.service(type);
+        return executor.service(type);
     }
 
+    /** The root of each service's state and of the executor's own, by name. */
     public SortedMap<String, Digest> stateRoots() {
-        return host.stateRoots();
+        return executor.stateRoots();
     }
 
-    /** All that was published so far. */
+    /** All events that were published so far, oldest first. */
     public List<TopicEvent> events() {
         return List.copyOf(events);
     }
 
-    /** What services threw so far, with message and stack: bugs in them. */
+    /** The exceptions that services have thrown so far. Each is a bug in its service. */
     public List<Failure> failures() {
         return List.copyOf(failures);
     }
 
-    /** A second harness that starts from this one's snapshot; both have equal roots, or this throws. */
+    /**
+     * A second harness that is restored from this one's snapshot. It throws an {@link Error} if their state roots
+     * differ.
+     */
     public ServiceHarness restoredCopy() {
         return restoredCopy(mounts.toArray(Mount[]::new));
     }
@@ -308,19 +323,19 @@ public final class ServiceHarness {
     public ServiceHarness restoredCopy(Mount... release) {
         ServiceHarness copy = with(release);
         try {
-            copy.host.restore(host.snapshot());
+            copy.executor.restore(executor.snapshot());
         } catch (MalformedStateException e) {
             throw new AssertionError("a snapshot of our own must restore", e);
         }
-        copy.host.archive().keepIn(host.archive().store());
+        copy.executor.archive().keepIn(executor.archive().store());
         copy.expectsFailures = expectsFailures;
         copy.operationCounts.putAll(operationCounts);
         check(
-                host.stateRoots().equals(copy.host.stateRoots())
-                        && host.chainHead().equals(copy.host.chainHead()),
-                "a restored host has roots %s in place of %s",
-                copy.host.stateRoots(),
-                host.stateRoots());
+                executor.stateRoots().equals(copy.executor.stateRoots())
+                        && executor.chainHead().equals(copy.executor.chainHead()),
+                "a restored executor has roots %s instead of %s",
+                copy.executor.stateRoots(),
+                executor.stateRoots());
         return copy;
     }
 
@@ -328,7 +343,7 @@ public final class ServiceHarness {
         try {
             return Leaf.parseFrom(leaf);
         } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError("the host's own leaf must parse", e);
+            throw new AssertionError("the executor's own leaf must parse", e);
         }
     }
 

@@ -28,6 +28,11 @@ public final class CausalGraph {
 
     /** The cause happened before the effect. Names are as in {@link NetEvent}. */
     public record Edge(String cause, String effect) {
+        /**
+         * Checks the names.
+         *
+         * @throws IllegalArgumentException if one is not a valid name of an event
+         */
         public Edge {
             NetEvent.checkName(cause);
             NetEvent.checkName(effect);
@@ -200,6 +205,11 @@ public final class CausalGraph {
         return requireNonNull(stamps.get(event));
     }
 
+    /**
+     * Whether a causal path leads from the first event to the second.
+     *
+     * @throws IllegalArgumentException for an unknown event
+     */
     public boolean happenedBefore(String earlier, String later) {
         return stamp(earlier).happenedBefore(stamp(later));
     }
@@ -209,7 +219,7 @@ public final class CausalGraph {
         return chainLengths.size();
     }
 
-    /** Pairs of events of which one happened before the other. */
+    /** The number of pairs of events of which one happened before the other. */
     public long orderedPairs() {
         return stamps.values().stream()
                         .flatMap(stamp -> stamp.frontier().stream())
@@ -218,11 +228,12 @@ public final class CausalGraph {
                 - stamps.size();
     }
 
+    /** The number of pairs of events of which neither happened before the other. */
     public long concurrentPairs() {
         return stamps.size() * (stamps.size() - 1L) / 2 - orderedPairs();
     }
 
-    /** Why a list of names is no topological order of this graph; empty if it is one. */
+    /** The reasons why a list of names is not a topological order of this graph; empty if it is one. */
     public List<String> reasonsAgainst(List<String> order) {
         List<String> reasons = new ArrayList<>();
         Set<String> seen = new TreeSet<>();

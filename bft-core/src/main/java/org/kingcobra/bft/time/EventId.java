@@ -3,12 +3,17 @@ package org.kingcobra.bft.time;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * An event's place in its process.
+ * An event's position in its process.
  *
  * @param process from 0
  * @param number from 1, without gaps
  */
 public record EventId(int process, long number) {
+    /**
+     * Checks the id.
+     *
+     * @throws IllegalArgumentException if the process is negative, or the number is below 1
+     */
     public EventId {
         checkArgument(
                 process >= 0 && number >= 1,

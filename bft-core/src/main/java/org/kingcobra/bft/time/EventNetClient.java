@@ -25,6 +25,7 @@ import org.kingcobra.bft.time.EventNetRequests.NetSummary;
 public final class EventNetClient {
     private final Client client;
 
+    /** Uses a client, and does not close it. */
     public EventNetClient(Client client) {
         this.client = client;
     }
@@ -49,15 +50,20 @@ public final class EventNetClient {
         return client.submit(new DeleteNet(net));
     }
 
+    /** Reads a net's writers, and the number of each process's newest event. */
     public CompletableFuture<Answer<NetSummary>> summary(NetId net) {
         return client.submit(new GetNet(net));
     }
 
+    /** Reads one event that the net still keeps. */
     public CompletableFuture<Answer<RecordedEvent>> event(NetId net, EventId id) {
         return then(client.submit(new GetEvents(net, id, id.number())), page -> done(page.get(0)));
     }
 
-    /** How the first event stands to the second. With both stamps at hand, {@link EventStamp#relationTo} needs no group. */
+    /**
+     * The causal relation of the first event to the second. With both stamps at hand, {@link EventStamp#relationTo}
+     * needs no group.
+     */
     public CompletableFuture<Answer<EventStamp.Relation>> relation(NetId net, EventId first, EventId second) {
         return then(
                 event(net, first),

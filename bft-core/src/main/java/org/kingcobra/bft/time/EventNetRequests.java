@@ -11,18 +11,20 @@ import org.kingcobra.bft.model.ClientId;
 
 /** The commands, queries and events of {@link EventNetService}. {@link EventNetClient} sends and explains them. */
 public final class EventNetRequests {
+    /** The most processes of one net. */
     public static final int PROCESSES_MAX = 64;
+    /** The most causes that one event names. */
     public static final int CAUSES_MAX = 64;
 
-    /** Of a net's name and of an event's name. */
+    /** The longest name of a net or an event. */
     public static final int NAME_CHARACTERS_MAX = 200;
 
-    /** Of an event's vertex line in UTF-8. */
+    /** The longest vertex line of an event, in UTF-8. */
     public static final int EVENT_BYTES_MAX = 1_024;
 
     private EventNetRequests() {}
 
-    /** The writers are the clients of process 0, 1, and so on. */
+    /** Creates a net. The writers are the clients of process 0, 1, and so on. */
     public record CreateNet(String name, List<ClientId> writers) implements Command<NetId> {
         public CreateNet {
             checkName(name);
@@ -34,6 +36,7 @@ public final class EventNetRequests {
         }
     }
 
+    /** Records the next event of a process, after the given causes. */
     public record AppendEvent(NetId net, int process, NetEvent event, List<EventId> causes)
             implements Command<RecordedEvent> {
         public AppendEvent {
@@ -46,8 +49,10 @@ public final class EventNetRequests {
         }
     }
 
+    /** Deletes a net with all its events. Only its creator may. */
     public record DeleteNet(NetId net) implements Command<Done> {}
 
+    /** Reads the summary of a net. */
     public record GetNet(NetId net) implements Query<NetSummary> {}
 
     /** Reads the first page of one process's kept events in a range of numbers. It is refused unless the last one is kept. */

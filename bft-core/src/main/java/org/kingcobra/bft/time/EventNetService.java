@@ -29,17 +29,20 @@ import org.kingcobra.bft.time.EventNetRequests.NetRemoved;
 import org.kingcobra.bft.time.EventNetRequests.NetSummary;
 
 /**
- * EventNet as a replicated timestamp service. A net has a fixed list of processes, each written by one client.
- * An event follows the previous event of its process and the causes that its writer names. Replicas compute the stamps,
- * so a writer can omit a cause but cannot forge a clock or name a future event. A stamp never changes.
+ * EventNet as a replicated timestamp service. A net has a fixed list of processes, each written by one client. An event
+ * follows the previous event of its process and the causes that its writer names. Replicas compute the stamps, so a
+ * writer can omit a cause but cannot forge a clock or name a future event. A stamp never changes.
  *
- * <p>A net never fills up: each process keeps its newest events within an equal share of {@link #NET_BYTES_MAX}.
- * Nets hold their places by {@link Leases}. Use it through {@link EventNetClient}.
+ * <p>A net never fills up: each process keeps its newest events within an equal share of {@link #NET_BYTES_MAX}. Nets
+ * are held under {@link Leases}. Use it through {@link EventNetClient}.
  */
 public final class EventNetService {
+    /** The tag of the service's mount. */
     public static final int TAG = 7;
+    /** The name of the service's mount. */
     public static final String NAME = "eventnet";
 
+    /** The bytes of events that one net keeps. */
     public static final int NET_BYTES_MAX = 2 << 20;
 
     /** 64 nets, 8 for each owner. A net lapses after 30 days without a new event, and counts as in use for one day. */
@@ -50,10 +53,10 @@ public final class EventNetService {
     /** An event counts this beside its encoding. That also keeps the removal of a net within one client's share of a batch. */
     private static final int ENTRY_BYTES = 256;
 
-    /** To decode one byte of a kept event, and to merge its clock or to answer with it. */
+    /** The steps to decode one byte of a kept event, and to merge its clock or to answer with it. */
     private static final int BYTE_STEPS = 6;
 
-    /** To find the events of one process. */
+    /** The steps to find the events of one process. */
     private static final int RANGE_STEPS = 128;
 
     private static final RecordCodec<RecordedEvent> EVENT = RecordCodec.of(RecordedEvent.class);
@@ -83,7 +86,10 @@ public final class EventNetService {
         service.event(NetRemoved.class);
     }
 
-    /** It needs no other service. Above a ledger, scarce places go to the clients with the most money. */
+    /**
+     * Mounts the service. It needs no other service. Above a ledger, scarce leases go to the clients with the most
+     * money.
+     */
     public static Mount mount() {
         return Services.mount(TAG, NAME, EventNetService::new);
     }
@@ -123,7 +129,7 @@ public final class EventNetService {
         return recorded;
     }
 
-    /** Only the process's own events make room, so no writer can push out another's. */
+    /** Only the process's own events are dropped, so no writer can push out another's. */
     private void keep(EventKey key, ByteString entry, int shareBytes) {
         events.put(key, entry);
         ProcessKey process = new ProcessKey(key.net, key.process);

@@ -10,12 +10,12 @@ public enum EventNetStatus {
     NOT_THE_WRITER,
     /** The event is not recorded yet. A cause must be recorded before its effect, which rules out cycles. */
     EVENT_UNKNOWN,
-    /** Newer events of its process have taken the event's place. */
+    /** Newer events of its process have displaced the event. */
     EVENT_FORGOTTEN,
     /** The client has a net of this name with other writers. */
     NET_NAME_TAKEN,
     /** The client has as many nets as it may; delete one. */
     NET_QUOTA_EXHAUSTED,
-    /** All places are taken, and none yields to this client. */
+    /** All leases are taken, and none yields to this client. */
     TOO_MANY_NETS
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.time.CausalGraph.Edge;
 
 /**
- * The three EventNet files of the design notes, read and written. Parsers accept any text and skip blank lines.
+ * Reads and writes the three text files of EventNet (docs/eventnet.md). Parsers accept any text and skip blank lines.
  *
  * <ul>
  *   <li>vertices: {@code event - a,b,c - (a,b)#(b,c)}
@@ -60,7 +60,7 @@ public final class EventNetText {
 
     private EventNetText() {}
 
-    /** Refuses the second line of an event. */
+    /** Reads a vertices file. It refuses a line that repeats an event. */
     public static Lines<NetEvent> parseVertices(String text) {
         Set<String> names = new TreeSet<>();
         return Lines.parse(text, line -> {
@@ -70,6 +70,7 @@ public final class EventNetText {
         });
     }
 
+    /** Reads an edges file. */
     public static Lines<Edge> parseEdges(String text) {
         return Lines.parse(text, line -> {
             String pair = line.startsWith("(") && line.endsWith(")") ? line.substring(1, line.length() - 1) : line;
@@ -79,7 +80,7 @@ public final class EventNetText {
         });
     }
 
-    /** Refuses a line whose index does not follow the previous one. */
+    /** Reads an order file. It refuses a line whose index does not follow the previous one. */
     public static Lines<String> parseOrder(String text) {
         int[] previous = {-1};
         return Lines.parse(text, line -> {
@@ -93,15 +94,21 @@ public final class EventNetText {
         });
     }
 
+    /** The text of a vertices file. */
     public static String formatVertices(List<NetEvent> events) {
         return lines(events.stream());
     }
 
+    /** The text of an edges file. */
     public static String formatEdges(List<Edge> edges) {
         return lines(edges.stream());
     }
 
-    /** The first index is 1 as in the notes' Python tool, or 0 as in their C++ tool. */
+    /**
+     * The text of an order file.
+     *
+     * @throws IllegalArgumentException unless the first index is 0 or 1
+     */
     public static String formatOrder(List<String> order, int firstIndex) {
         checkArgument(firstIndex == 0 || firstIndex == 1, "expected a first index of 0 or 1, got %s", firstIndex);
         return lines(IntStream.range(0, order.size()).mapToObj(i -> (firstIndex + i) + " - " + order.get(i)));

@@ -25,7 +25,7 @@ public record EventStamp(int process, long lamport, List<EventId> frontier) {
 
     private static final Comparator<EventId> BY_PROCESS = Comparator.comparingInt(EventId::process);
 
-    /** How one event stands to another. */
+    /** The causal relation of one event to another. */
     public enum Relation {
         BEFORE,
         AFTER,
@@ -33,6 +33,12 @@ public record EventStamp(int process, long lamport, List<EventId> frontier) {
         SAME
     }
 
+    /**
+     * Checks the clocks.
+     *
+     * @throws IllegalArgumentException if the frontier does not ascend by process, or the clocks do not count the event
+     *     itself
+     */
     public EventStamp {
         frontier = List.copyOf(frontier);
         checkArgument(Comparators.isInStrictOrder(frontier, BY_PROCESS), "expected each process once, in order");
@@ -56,6 +62,7 @@ public record EventStamp(int process, long lamport, List<EventId> frontier) {
                         .toList());
     }
 
+    /** The id of the stamped event. */
     public EventId id() {
         return new EventId(process, count(process));
     }
@@ -82,6 +89,7 @@ public record EventStamp(int process, long lamport, List<EventId> frontier) {
         return lamport < other.lamport && count(process) <= other.count(process);
     }
 
+    /** The relation of this event to another one of the same net or graph. */
     public Relation relationTo(EventStamp other) {
         if (id().equals(other.id())) {
             return Relation.SAME;

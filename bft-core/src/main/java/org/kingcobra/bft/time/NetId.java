@@ -8,6 +8,11 @@ import static com.google.common.base.Preconditions.checkArgument;
  * @param serial from 1; never used again, so a deleted net's history cannot be rewritten
  */
 public record NetId(long serial) {
+    /**
+     * Checks the id.
+     *
+     * @throws IllegalArgumentException if the serial is below 1
+     */
     public NetId {
         checkArgument(serial >= 1, "expected a serial number from 1, got %s", serial);
     }

@@ -44,7 +44,7 @@ final class FolderAudit {
 
     private static final int PROBLEMS_MAX = 5;
 
-    /** A replica's folder, with what was found in it. */
+    /** A replica's folder, with the findings about it. */
     private static final class Source {
         private final Path path;
         private final Set<String> problems = new LinkedHashSet<>();

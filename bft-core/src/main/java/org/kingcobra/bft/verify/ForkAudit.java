@@ -12,7 +12,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What the folders of replicas prove about a fork, which takes more than f faulty replicas (docs/how-to/recover.md).
+ * The result of auditing replicas' folders for a fork, which takes more than f faulty replicas
+ * (docs/how-to/recover.md).
  *
  * <pre>{@code
  * ForkAudit audit = ForkAudit.of(folders, config.chain());
@@ -21,14 +22,15 @@ import org.kingcobra.bft.model.Digest;
  * }
  * }</pre>
  *
- * <p>With at most 2f faulty replicas and the folders of all others, it names at least f+1 for each fork that the folders still
- * hold. It blames signed votes only, so no forged or damaged folder can make it name a replica.
+ * <p>With at most 2f faulty replicas and the folders of all others, it names at least f+1 for each fork that the
+ * folders still hold. It blames signed votes only, so no forged or damaged folder can make it name a replica.
  *
  * @param chain the configurations against which it has verified
- * @param comparedBatches the number of batches for which at least two folders hold a decision. It can say nothing about others
+ * @param comparedBatches the number of batches for which at least two folders hold a decision. It can say nothing about
+ *     others
  * @param forks the first fork of each history; empty if the folders show none
  * @param faulty each key once, by ascending replica id
- * @param warnings what else limits the result, in whole sentences
+ * @param warnings further limits of the result, in whole sentences
  */
 public record ForkAudit(
         ConfigurationChain chain,
@@ -45,7 +47,7 @@ public record ForkAudit(
     }
 
     /**
-     * What one folder claims to hold. This is not verified.
+     * The claimed contents of one folder. They are not verified.
      *
      * @param firstBatch its first decision; 0 if it holds none
      * @param lastBatch its last decision; 0 if it holds none
@@ -81,7 +83,7 @@ public record ForkAudit(
     }
 
     /**
-     * A key that has signed what no correct replica signs.
+     * A key that has signed a vote that no correct replica signs.
      *
      * @param sequence the batch that it voted on
      * @param regency the regency of that vote

@@ -33,7 +33,7 @@ public final class OfflineVerifier {
     public record SignedCommand(OperationId operation, int service, ByteString payload) {}
 
     /**
-     * What a replica has signed about one batch.
+     * A replica's signed statement about one batch.
      *
      * @param root the Merkle root over all replies and events of the batch
      * @param history in which the batch was ordered. Statements about different histories contradict nothing
@@ -49,15 +49,20 @@ public final class OfflineVerifier {
     private final SignatureCheck signatures;
     private final Optional<Configuration> only;
 
+    /** A verifier for a group that was never reconfigured. */
     public OfflineVerifier(Genesis genesis) {
         this(genesis, Ed25519.fastest());
     }
 
+    /** As {@link #OfflineVerifier(Genesis)}, with another check of signatures. */
     public OfflineVerifier(Genesis genesis, SignatureCheck signatures) {
         this(ConfigurationChain.of(genesis), signatures);
     }
 
-    /** For a reconfigured group. It accepts each key that a seat has ever had: {@link #signer} says which. */
+    /**
+     * A verifier for a reconfigured group. It accepts each key that a replica id has ever had: {@link #signer} says
+     * which.
+     */
     public OfflineVerifier(ConfigurationChain chain, SignatureCheck signatures) {
         this(chain, signatures, Optional.empty());
     }
@@ -73,7 +78,11 @@ public final class OfflineVerifier {
         return new OfflineVerifier(chain, signatures, Optional.of(keys));
     }
 
-    /** The id of the group that executes a command. A replica executes only envelopes that name its group. */
+    /**
+     * The id of the group that executes a command. A replica executes only envelopes that name its group.
+     *
+     * @throws IllegalStateException if the command's origin is not an envelope
+     */
     public static Digest groupOf(Ordered command) {
         try {
             SignedEnvelope envelope = SignedEnvelope.parseFrom(command.origin().envelope());
@@ -122,7 +131,7 @@ public final class OfflineVerifier {
         }
     }
 
-    /** The key that signed a reply. Blame this key, because its seat may have another holder by now. */
+    /** The key that signed a reply. Blame this key, because its replica id may belong to another key by now. */
     public Optional<ClientId> signer(ByteString signedReply) {
         try {
             SignedReply reply = SignedReply.parseFrom(signedReply);
@@ -151,7 +160,7 @@ public final class OfflineVerifier {
                 .toOptional();
     }
 
-    /** Tries each key of the seat that the reply names once, newest first. */
+    /** Tries each key of the replica id that the reply names once, newest first. */
     private <T> Optional<T> withEachKey(SignedReply reply, Function<Configuration, Optional<T>> check)
             throws InvalidProtocolBufferException {
         int replicaId = Attestation.parseFrom(reply.getAttestation()).getReplica();

@@ -149,7 +149,7 @@ final class ProofCheck {
                 "expected one request with one result");
         OperationResult result = answer.getResults(0);
         Reply reply = new Reply(result.getEffective(), result.getStatus(), result.getResult());
-        checkArgument(!reply.is(CoreStatus.AHEAD), "its batch had no room for the request, and did not execute it");
+        checkArgument(!reply.is(CoreStatus.AHEAD), "its batch had no capacity for the request, and did not execute it");
         return reply;
     }
 
@@ -171,15 +171,15 @@ final class ProofCheck {
     /** Finds the newest configuration in which all these keys vote and are a quorum. */
     private Signers signers(List<ClientId> keys) {
         checkArgument(keys.stream().distinct().count() == keys.size(), "it counts one signer twice");
-        List<Configuration> seated = chain.newestFirst()
+        List<Configuration> candidates = chain.newestFirst()
                 .filter(known -> keys.stream().allMatch(key -> known.votes(known.replicaIdOf(key))))
                 .toList();
-        checkArgument(!seated.isEmpty(), "its signers are not the voters of any one configuration of the group");
-        Configuration configuration = seated.stream()
+        checkArgument(!candidates.isEmpty(), "its signers are not the voters of any one configuration of the group");
+        Configuration configuration = candidates.stream()
                 .filter(known -> keys.size() >= known.size().quorum())
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "it needs " + seated.get(0).size().quorum() + " signers, and has " + keys.size()));
+                        "it needs " + candidates.get(0).size().quorum() + " signers, and has " + keys.size()));
         Configuration newest = chain.newest();
         return new Signers(
                 configuration,

@@ -17,8 +17,8 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The one file format of receipts and of proofs against replicas, which {@code kingcobra verify} reads. docs/formats.md has
- * the layout. Nothing in a file is to be believed before {@link #verify} has accepted it.
+ * The one file format of receipts and of proofs against replicas, which {@code kingcobra verify} reads. docs/formats.md
+ * has the layout. Trust nothing in a file before {@link #verify} has accepted it.
  *
  * <pre>{@code
  * Files.write(path, ProofFile.of(fault, chain).encode().toByteArray());
@@ -29,7 +29,7 @@ import org.kingcobra.bft.model.Digest;
  * @param parts as the kind says
  */
 public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<ByteString> parts) {
-    /** The largest file. It has room for a leader's largest proposal. */
+    /** The largest file. It can hold a leader's largest proposal. */
     public static final int BYTES_MAX = 64 << 20;
     /** The most parts of a file, and the most pages of its chain. */
     public static final int PARTS_MAX = 1_024;
@@ -57,6 +57,11 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
         }
     }
 
+    /**
+     * Copies the lists.
+     *
+     * @throws IllegalArgumentException if there is no part, or more than {@link #PARTS_MAX} parts or pages
+     */
     public ProofFile {
         chain = List.copyOf(chain);
         parts = List.copyOf(parts);

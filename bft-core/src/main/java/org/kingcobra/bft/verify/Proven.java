@@ -16,10 +16,11 @@ import org.kingcobra.bft.schema.RecordCodec;
 /** The statement of a {@link ProofFile} that has passed all checks. */
 public sealed interface Proven {
     /**
-     * Replicas that signed the same thing. Their word is as good as their keys were secret.
+     * Replicas that signed the same thing. Their statement is true unless their keys have leaked.
      *
      * @param configuration the newest known one in which they vote and are enough
-     * @param retired those of them that no longer vote in the newest known configuration. Such keys may have leaked since
+     * @param retired those of them that no longer vote in the newest known configuration. Such keys may have leaked
+     *     since
      */
     record Signers(Configuration configuration, List<ClientId> keys, List<ClientId> retired) {
         public Signers {
@@ -53,7 +54,7 @@ public sealed interface Proven {
         }
     }
 
-    /** Replicas have signed what no correct replica signs. */
+    /** Replicas have signed something that no correct replica signs. */
     record Faults(List<Culprit> culprits) implements Proven {
         public Faults {
             culprits = List.copyOf(culprits);

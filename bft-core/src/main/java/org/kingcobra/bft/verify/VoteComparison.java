@@ -24,10 +24,11 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Compares what several folders hold of one history (docs/PROTOCOL.md, section 10). Any record may be forged.
+ * Compares the records of one history in several folders (docs/PROTOCOL.md, section 10). Any record may be forged.
  *
- * <p>Rings hold too many signatures to verify or to keep them all. So it sees all records three times: to {@link #index} where
- * they disagree, to {@link #findFork find the first fork} among those places, and to {@link #convict} the signers.
+ * <p>Rings hold too many signatures to verify or to keep them all. So it sees all records three times: to
+ * {@link #index} where they disagree, to {@link #findFork find the first fork} among those slots, and to
+ * {@link #convict} the signers.
  */
 final class VoteComparison {
     /** How far beyond the first fork it looks for double votes. The fork itself already convicts f+1 replicas. */

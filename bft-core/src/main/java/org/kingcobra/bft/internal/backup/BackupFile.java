@@ -248,13 +248,13 @@ public final class BackupFile {
         }
 
         private ByteString archiveFile(Digest root) {
-            Range<Long> place = archived.get(root);
-            if (place == null) {
+            Range<Long> range = archived.get(root);
+            if (range == null) {
                 return ByteString.EMPTY;
             }
             try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-                in.seek(place.lowerEndpoint());
-                return read(in, (int) (place.upperEndpoint() - place.lowerEndpoint()));
+                in.seek(range.lowerEndpoint());
+                return read(in, (int) (range.upperEndpoint() - range.lowerEndpoint()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -66,14 +66,14 @@ public final class BackupTaker {
     private static final int ROUNDS = 3;
     private static final int CHUNKS_PER_REQUEST = 16;
 
-    /** How the replicas are reached. */
+    /** Sends requests to the replicas. */
     @FunctionalInterface
     public interface Donors {
         /** The future fails, or never completes, if the replica is out of reach. */
         CompletableFuture<BackupResponse> ask(int replica, BackupRequest.Builder request);
     }
 
-    /** One attempt has failed for a reason that may pass. */
+    /** One attempt has failed for a reason that may be temporary. */
     private static final class Unavailable extends Exception {
         Unavailable(String reason) {
             super(reason);
@@ -103,7 +103,7 @@ public final class BackupTaker {
     /**
      * Writes the file, or leaves none.
      *
-     * @param timeout for how long it begins anew after the first attempt has failed
+     * @param timeout how long it retries after the first attempt has failed
      */
     public Backups.Backup take(Path file, Duration timeout) throws IOException, InterruptedException {
         if (Files.exists(file)) {
@@ -142,7 +142,7 @@ public final class BackupTaker {
         }
     }
 
-    /** Asks all voters how far they are, and returns the responses of a quorum or more. */
+    /** Asks all voters for their progress, and returns the responses of a quorum or more. */
     private List<BackupResponse> poll() throws IOException, InterruptedException, Unavailable {
         Configuration asked = group.chain().newest();
         Map<Integer, BackupResponse> responses = askAll(asked);
@@ -216,7 +216,7 @@ public final class BackupTaker {
         return new TreeMap<>(responses);
     }
 
-    /** The value that at least so many responses share. */
+    /** The value that at least {@code count} responses share. */
     private static <T> Optional<T> agreed(
             Collection<BackupResponse> responses, Function<BackupResponse, T> field, int count) {
         List<T> values = responses.stream().map(field).toList();

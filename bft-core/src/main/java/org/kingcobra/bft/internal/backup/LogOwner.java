@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Whose log a file belongs to. Each segment and snapshot begins with it.
+ * The owner of a log's files. Each segment and snapshot begins with it.
  *
  * @param history it is left out of the bytes if it has the id of the group
  */
@@ -16,7 +16,7 @@ public record LogOwner(Digest group, int replica, Digest history) {
                 .concat(history.equals(group) ? ByteString.EMPTY : history.bytes());
     }
 
-    /** Empty if the bytes are no owner. */
+    /** Empty if the bytes are not an encoded owner. */
     public static Optional<LogOwner> decode(ByteString bytes) {
         if (bytes.size() != Digest.BYTES + 1 && bytes.size() != 2 * Digest.BYTES + 1) {
             return Optional.empty();

@@ -67,12 +67,12 @@ public final class StoredGroup {
 
     private final Path path;
 
-    /** The one that reaches furthest comes first. */
-    private final List<StoredHistory> ways;
+    /** The candidate that reaches furthest comes first. */
+    private final List<StoredHistory> candidates;
 
     private final GroupRecord group;
 
-    /** As the other, for whichever group and history the files belong to. */
+    /** Finds the logs and snapshots of any group and history. */
     public StoredGroup(Path path) throws IOException {
         this(path, Optional.empty(), Optional.empty());
     }
@@ -92,16 +92,16 @@ public final class StoredGroup {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        ways = found.stream()
-                .filter(way -> known.isEmpty()
-                        || known.get().genesis().equals(way.group().genesis()))
-                .filter(way -> history.isEmpty() || history.get().equals(way.history()))
+        candidates = found.stream()
+                .filter(candidate -> known.isEmpty()
+                        || known.get().genesis().equals(candidate.group().genesis()))
+                .filter(candidate -> history.isEmpty() || history.get().equals(candidate.history()))
                 .sorted(Comparator.<StoredHistory>comparingLong(
-                                way -> way.extent().decided())
-                        .thenComparingLong(way -> way.extent().checkpoint())
+                                candidate -> candidate.extent().decided())
+                        .thenComparingLong(candidate -> candidate.extent().checkpoint())
                         .reversed())
                 .toList();
-        if (ways.isEmpty()) {
+        if (candidates.isEmpty()) {
             throw new IOException(
                     found.isEmpty()
                             ? path
@@ -110,8 +110,8 @@ public final class StoredGroup {
                                     + "): give the one that belongs to them");
         }
         requireOneHistory();
-        group = known.map(trusted -> trusted.completedBy(ways.get(0).group()))
-                .orElse(ways.get(0).group());
+        group = known.map(trusted -> trusted.completedBy(candidates.get(0).group()))
+                .orElse(candidates.get(0).group());
     }
 
     /** Whether a path is a backup, a replica's folder, or a folder that holds such folders. */
@@ -161,12 +161,12 @@ public final class StoredGroup {
      * folder of a faulty replica cannot keep the others from being used.
      */
     private void requireOneHistory() throws IOException {
-        List<StoredHistory> used = ways.stream()
-                .filter(way -> way.extent().decided() > 0
-                        && way.extent().certificates().stream().anyMatch(certificate -> isValid(certificate, way)))
+        List<StoredHistory> used = candidates.stream()
+                .filter(candidate -> candidate.extent().decided() > 0
+                        && candidate.extent().certificates().stream().anyMatch(certificate -> isValid(certificate, candidate)))
                 .toList();
         if (used.stream()
-                        .map(way -> List.of(way.group().genesis(), way.history()))
+                        .map(candidate -> List.of(candidate.group().genesis(), candidate.history()))
                         .distinct()
                         .count()
                 > 1) {
@@ -176,7 +176,7 @@ public final class StoredGroup {
         SetMultimap<Long, Certificate> decided =
                 MultimapBuilder.treeKeys().linkedHashSetValues().build();
         used.stream()
-                .flatMap(way -> way.extent().certificates().stream())
+                .flatMap(candidate -> candidate.extent().certificates().stream())
                 .filter(certificate -> certificate.kind() == SignedKind.ACCEPT)
                 .forEach(decision -> decided.put(decision.sequence(), decision));
         for (long sequence : decided.keySet()) {
@@ -194,18 +194,18 @@ public final class StoredGroup {
         return certificates.map(Certificate::digest).distinct().count() > 1;
     }
 
-    private static boolean isValid(Certificate certificate, StoredHistory way) {
+    private static boolean isValid(Certificate certificate, StoredHistory candidate) {
         return certificate.isValid(
-                Membership.first(way.group().chain(), Ed25519.fastest())
-                        .inHistory(way.history())
+                Membership.first(candidate.group().chain(), Ed25519.fastest())
+                        .inHistory(candidate.history())
                         .numbered(certificate.slot().membership()),
                 certificate.kind());
     }
 
-    private static String describe(List<StoredHistory> ways) {
+    private static String describe(List<StoredHistory> candidates) {
         Map<String, Long> reach = new TreeMap<>();
-        ways.forEach(way -> reach.merge(
-                way.source() + ": history " + way.history(), way.extent().decided(), Math::max));
+        candidates.forEach(candidate -> reach.merge(
+                candidate.source() + ": history " + candidate.history(), candidate.extent().decided(), Math::max));
         return Joiner.on("; ").withKeyValueSeparator(" up to batch ").join(reach);
     }
 
@@ -214,17 +214,17 @@ public final class StoredGroup {
     }
 
     public Digest history() {
-        return ways.get(0).history();
+        return candidates.get(0).history();
     }
 
     /** The last decided batch that the files claim to lead to. */
     public long sequence() {
-        return ways.get(0).extent().decided();
+        return candidates.get(0).extent().decided();
     }
 
-    /** The highest batch that any of the files knows of, be it decided or not. */
+    /** The highest batch that any of the files knows of, decided or not. */
     public long votedSequence() {
-        return ways.stream().mapToLong(way -> way.extent().voted()).max().orElseThrow();
+        return candidates.stream().mapToLong(candidate -> candidate.extent().voted()).max().orElseThrow();
     }
 
     /**
@@ -247,21 +247,21 @@ public final class StoredGroup {
     private Restored best(List<Mount> mounts, boolean isWhole) throws MalformedStateException {
         Optional<Restored> best = Optional.empty();
         Set<String> problems = new LinkedHashSet<>();
-        for (StoredHistory way : ways) {
-            long claimed = isWhole ? way.extent().decided() : way.extent().checkpoint();
+        for (StoredHistory candidate : candidates) {
+            long claimed = isWhole ? candidate.extent().decided() : candidate.extent().checkpoint();
             if (best.isPresent() && best.get().host().sequence() >= claimed) {
                 continue;
             }
             try {
-                Restored found = restore(way, mounts, isWhole);
+                Restored found = restore(candidate, mounts, isWhole);
                 best = best.filter(earlier ->
                                 earlier.host().sequence() >= found.host().sequence())
                         .or(() -> Optional.of(found));
             } catch (MalformedStateException | ArchiveException e) {
-                problems.add(way.source() + ": " + e.getMessage());
+                problems.add(candidate.source() + ": " + e.getMessage());
             } catch (UnfitServicesException e) {
                 throw new MalformedStateException(
-                        "the given services do not fit " + way.source() + ": " + e.getMessage(), e);
+                        "the given services do not fit " + candidate.source() + ": " + e.getMessage(), e);
             }
         }
         if (best.isEmpty() || (best.get().host().sequence() == 0 && !problems.isEmpty())) {
@@ -271,9 +271,9 @@ public final class StoredGroup {
         return best.get();
     }
 
-    private Restored restore(StoredHistory way, List<Mount> mounts, boolean isWhole) throws MalformedStateException {
+    private Restored restore(StoredHistory candidate, List<Mount> mounts, boolean isWhole) throws MalformedStateException {
         Genesis genesis = group.genesis();
-        Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(way.history());
+        Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(candidate.history());
         // Unlike a replica, this reader verifies each envelope. A command that a whole quorum has forged shows as a
         // difference.
         BatchExecutor host = BatchExecutor.upgradable(
@@ -285,13 +285,13 @@ public final class StoredGroup {
                         mounts,
                         GroupRecord.hostRules(group.rules()),
                         Ed25519.fastest())
-                .inHistory(way.history());
+                .inHistory(candidate.history());
         host.archive().keepIn(new FoundFiles(host.archive()));
-        StoredHistory.Contents contents = way.contents().get();
+        StoredHistory.Contents contents = candidate.contents().get();
         long membership = 0;
-        if (way.extent().checkpoint() > 0) {
+        if (candidate.extent().checkpoint() > 0) {
             Recovered.Snapshot snapshot =
-                    certified(contents.snapshot(), way.extent().checkpoint(), signers);
+                    certified(contents.snapshot(), candidate.extent().checkpoint(), signers);
             if (isWhole) {
                 host.restore(snapshot.state());
             } else {
@@ -319,12 +319,12 @@ public final class StoredGroup {
                 differing = OptionalLong.of(host.sequence());
             }
         }
-        if (isWhole && host.sequence() < way.extent().decided() && !Files.isDirectory(way.source())) {
+        if (isWhole && host.sequence() < candidate.extent().decided() && !Files.isDirectory(candidate.source())) {
             throw new MalformedStateException(
                     "no quorum has signed batch " + (host.sequence() + 1) + ", so the backup was altered");
         }
         requireKnownChain(host.configurations());
-        return new Restored(host, way.source(), Membership.configurationOf(membership), differing);
+        return new Restored(host, candidate.source(), Membership.configurationOf(membership), differing);
     }
 
     /** Retired keys may have leaked. They must not bring in other configurations, and with them another authority. */
@@ -353,7 +353,7 @@ public final class StoredGroup {
         return snapshot;
     }
 
-    /** The first intact copy of each archive file. The files that a replay makes stay in memory. */
+    /** The first intact copy of each archive file. The files that a replay creates stay in memory. */
     private final class FoundFiles implements ArchiveStore {
         private final ArchiveStore made = new ArchiveStore.OnHeap();
         private final LoadingCache<Digest, ByteString> found;
@@ -362,8 +362,8 @@ public final class StoredGroup {
             found = CacheBuilder.newBuilder()
                     .concurrencyLevel(1)
                     .maximumSize(CACHED_FILES)
-                    .build(CacheLoader.from(root -> ways.stream()
-                            .map(way -> way.archive().apply(root))
+                    .build(CacheLoader.from(root -> candidates.stream()
+                            .map(candidate -> candidate.archive().apply(root))
                             .filter(file -> archive.isFile(root, file))
                             .findFirst()
                             .orElse(ByteString.EMPTY)));

@@ -28,7 +28,8 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * One way to a group's state: a checkpoint or the genesis, and the decisions after it. Nothing of it is verified yet.
+ * One candidate for a group's state: a checkpoint or the genesis, and the decisions after it. Nothing of it is verified
+ * yet.
  *
  * @param source the backup, or the folder with the log
  * @param contents reads the snapshot and the batches, which may take as much memory as a replica does
@@ -44,7 +45,7 @@ record StoredHistory(
     /**
      * How far the files claim to reach.
      *
-     * @param checkpoint where the state is from; 0 for the genesis
+     * @param checkpoint the sequence of the snapshot; 0 for the genesis
      * @param decided the last of the decisions that follow it without a gap
      * @param voted the highest batch that the files know of
      * @param certificates of all decisions and checkpoints in a log; none for a backup, which is alone
@@ -60,7 +61,7 @@ record StoredHistory(
     record Contents(
             Optional<Recovered.Snapshot> snapshot, List<Message.Decided> decisions, SetMultimap<Long, Digest> heads) {}
 
-    /** The ways that a folder with a log offers: one for each snapshot, and one from the genesis. */
+    /** The candidates that a folder with a log offers: one for each snapshot, and one from the genesis. */
     static List<StoredHistory> inFolder(Path folder, Path replica, Map<Digest, GroupRecord> groups) {
         LogSalvage log = new LogSalvage(new ReadOnlyStorage(folder));
         ReadOnlyStorage archive = new ReadOnlyStorage(replica);

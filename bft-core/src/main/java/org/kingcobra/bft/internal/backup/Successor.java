@@ -24,8 +24,9 @@ import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.StateImage;
 
 /**
- * A new group on an old one's state. Its first checkpoint holds the old services' state, and the new replicas' keys sign it.
- * So each new replica starts as any replica restarts, and nothing that was signed for the old group counts.
+ * A new group that continues an old one's state. Its first checkpoint holds the old services' state, and the new
+ * replicas' keys sign it. So each new replica starts as any replica restarts, and nothing that was signed for the old
+ * group counts.
  */
 public final class Successor {
     private final GroupRecord group;
@@ -36,7 +37,8 @@ public final class Successor {
     public Successor(BatchExecutor old, GroupRecord group, List<Identity> replicas) {
         this.group = group;
         this.old = old;
-        // Sequences go on, because services have stored them. The gap keeps new operation numbers above the old ones.
+        // Sequences continue, because services have stored them. The gap keeps new operation numbers above the old
+        // ones.
         long interval = group.rules().checkpointInterval();
         long sequence = (old.sequence() + Limits.LAG_BATCHES + interval) / interval * interval;
         StateImage state = old.handOver(group.genesis(), GroupRecord.hostRules(group.rules()), sequence);
@@ -56,9 +58,9 @@ public final class Successor {
     }
 
     /**
-     * Writes a replica's files into an empty storage, which is to be synced afterwards.
+     * Writes a replica's files into an empty storage, which the caller must sync afterwards.
      *
-     * @throws IOException if an archive file is lost, or the storage has no room
+     * @throws IOException if an archive file is lost, or the storage has no space
      */
     public void seed(int replica, Storage storage) throws IOException {
         Archive archive = old.archive();
@@ -88,7 +90,7 @@ public final class Successor {
     private static void require(Storage.Outcome outcome) throws IOException {
         if (outcome != Storage.Outcome.WRITTEN) {
             throw new IOException(
-                    "the disk is full or has failed: the new folder needs room for one copy of the state for each replica");
+                    "the disk is full or has failed: the new folder needs space for one copy of the state for each replica");
         }
     }
 }

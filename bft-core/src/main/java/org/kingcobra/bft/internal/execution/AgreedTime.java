@@ -11,13 +11,13 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * The group's clock as a replicated value (docs/PROTOCOL.md, rule 12): the latest reading of every replica, and the
- * time that at least one correct replica has reached. It never goes back, and no f replicas can push it ahead of every
- * correct clock. A clock that was wrong and is put right is believed again: its next reading takes the place of the wrong one, also if
- * it is earlier.
+ * The group's clock as a replicated value (docs/PROTOCOL.md, rule 12). It holds each voter's latest reading, and the
+ * time that at least one correct replica has reached. That time never goes back, and f replicas cannot push it ahead of
+ * every correct clock. A new reading replaces its replica's previous one, even if it is earlier, so a corrected clock
+ * counts again.
  *
- * @param latestMicros by voter in the order of seats, {@link #NONE} before the first reading
- * @param nowMicros microseconds since the epoch, 0 until f+1 replicas have told their clocks
+ * @param latestMicros by voter, in the order of replica ids; {@link #NONE} before the first reading
+ * @param nowMicros microseconds since the epoch; 0 until f+1 replicas have reported their clocks
  */
 public record AgreedTime(List<Long> latestMicros, long nowMicros) {
     public static final long NONE = Long.MIN_VALUE;

@@ -26,9 +26,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.WorkMeter;
 
-/** One batch on its way: the answers so far and the digest of what was executed. */
+/** The execution of one batch. It collects the answers, and hashes the executed envelopes. */
 final class BatchExecution {
-    private final BatchExecutor.Parts parts;
+    private final BatchExecutor.Environment env;
     private final BatchExecutor.OperationListener listener;
     private final long sequence;
     private final Digest.Hasher executed;
@@ -40,24 +40,24 @@ final class BatchExecution {
     private long answerBytes;
 
     BatchExecution(
-            BatchExecutor.Parts parts, long sequence, Digest chainHead, BatchExecutor.OperationListener listener) {
+            BatchExecutor.Environment env, long sequence, Digest chainHead, BatchExecutor.OperationListener listener) {
         this.listener = listener;
-        this.parts = parts;
+        this.env = env;
         this.sequence = sequence;
         this.executed = Digest.hasher().add(chainHead).add(sequence);
     }
 
     void execute(ByteString bytes, Digest digest) {
-        Optional<Envelope> valid = parts.check().check(bytes, digest).toOptional();
+        Optional<Envelope> valid = env.check().check(bytes, digest).toOptional();
         executed.add(digest);
         // An envelope that the reader refuses changes nothing (rule 2), nor does one from the future (rule 16).
         valid.filter(envelope -> envelope.isPossibleAt(sequence)).ifPresent(this::execute);
     }
 
     private void execute(Envelope envelope) {
-        ClientTable windows = parts.state().clients;
+        ClientTable windows = env.state().clients;
         if (windows.hasExpiredWithoutWindow(envelope)) {
-            // A replayed envelope takes no place from a running instance.
+            // A replayed envelope must not evict a running instance from the client table.
             answer(envelope, windows.answerToSpent(envelope), ByteString.EMPTY);
         } else {
             ClientWindow window = windows.open(envelope.sender());
@@ -74,8 +74,8 @@ final class BatchExecution {
 
     private void execute(Envelope envelope, ClientWindow window) {
         WorkShares.Share share = shares.of(envelope.client());
-        boolean isReplica = parts.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
-        IntFunction<Reply> ofClient = parts.permits(envelope.client())
+        boolean isReplica = env.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
+        IntFunction<Reply> ofClient = env.permits(envelope.client())
                 ? index -> reported(envelope, index, run(envelope, index, share))
                 : index -> Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
         EnvelopeExecution execution = new EnvelopeExecution(
@@ -87,7 +87,7 @@ final class BatchExecution {
                         ? runUnmetered(envelope, index)
                         : ofClient.apply(index));
         long stepsBefore = shares.left;
-        List<Reply> replies = execution.replies(this::hasRoomAfter);
+        List<Reply> replies = execution.replies(this::hasCapacityAfter);
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(CoreStatus.AHEAD);
         workDone.add(new EnvelopeWork(
@@ -104,15 +104,18 @@ final class BatchExecution {
                 execution.hasUsedNumber() ? ByteString.EMPTY : envelope.digest().bytes());
     }
 
-    /** Whether more can be answered to an envelope, and published: what finds no room is not executed. */
-    private boolean hasRoomAfter(long resultBytes) {
+    /**
+     * Whether the limits allow further results for this envelope and this batch. If not, no further operation is
+     * executed.
+     */
+    private boolean hasCapacityAfter(long resultBytes) {
         return resultBytes < Limits.ENVELOPE_RESULT_BYTES_MAX
-                && answerBytes + resultBytes < parts.rules().batchAnswerBytesMax();
+                && answerBytes + resultBytes < env.rules().batchAnswerBytesMax();
     }
 
-    /** A replica's own commands never wait for work to be left, and work that falls due at a clock reading is charged to nobody. */
+    /** A replica's own commands have no work limit. Work that falls due at a clock reading is charged to no client. */
     private Reply runUnmetered(Envelope envelope, int index) {
-        parts.journal().work().start(Long.MAX_VALUE);
+        env.journal().work().start(Long.MAX_VALUE);
         return reported(envelope, index, execute(envelope, index));
     }
 
@@ -130,7 +133,7 @@ final class BatchExecution {
         if (steps < 0) {
             return EnvelopeExecution.PUT_OFF;
         }
-        WorkMeter work = parts.journal().work();
+        WorkMeter work = env.journal().work();
         work.start(steps);
         Reply reply = execute(envelope, index);
         long spent = ServiceFailure.isError(reply) ? steps : steps - work.stepsLeft();
@@ -150,7 +153,7 @@ final class BatchExecution {
                 operation.payload(),
                 timeBefore,
                 new Origin(envelope.bytes(), index));
-        int mark = parts.journal().mark();
+        int mark = env.journal().mark();
         Transition transition = runGuarded(command, operation.service());
         Reply reply = bounded(transition.reply());
         if (reply.effective()) {
@@ -158,84 +161,84 @@ final class BatchExecution {
                 publish(transition.publications().get(i));
             }
         } else {
-            parts.journal().undoTo(mark);
+            env.journal().undoTo(mark);
         }
-        parts.journal().commit();
+        env.journal().commit();
         return reply;
     }
 
     private Transition runGuarded(Ordered command, int tag) {
-        CommandContext context = new CommandContext(parts, command);
+        CommandContext context = new CommandContext(env, command);
         if (tag == CoreCommands.TAG) {
-            return guarded(CoreState.NAME, context, () -> runHostCommand(command));
+            return guarded(CoreState.NAME, context, () -> runCoreCommand(command));
         }
-        Route route = parts.services().route(tag, command.payload());
+        Route route = env.services().route(tag, command.payload());
         if (route.refusal().isPresent()) {
             return new Transition(route.refusal().get(), List.of());
         }
-        parts.journal().work().chargeTo(command.client(), /* hasQuota= */ true);
+        env.journal().work().chargeTo(command.client(), /* hasQuota= */ true);
         return guarded(
-                parts.services().name(route.position()),
+                env.services().name(route.position()),
                 context,
                 () -> new Transition(context.apply(route), context.publications()));
     }
 
     /**
-     * What a client sends must not stop a replica, even where it finds a bug in a service. What the journal holds is taken back; where
-     * a service has changed more than that, the reply says that the rest stands.
+     * Keeps a bug in a service from stopping the replica. The journal is undone. If the service has changes outside the
+     * journal, the reply reports that these remain.
      */
-    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     private Transition guarded(String service, CommandContext context, Supplier<Transition> call) {
-        int mark = parts.journal().mark();
-        WorkMeter work = parts.journal().work();
+        int mark = env.journal().mark();
+        WorkMeter work = env.journal().work();
         try {
             Transition transition = call.get();
             return work.isExhausted() && context.isUndoable() ? Transition.PUT_OFF : transition;
         } catch (Throwable thrown) {
             stopUnlessCommon(thrown);
-            parts.journal().undoTo(mark);
+            env.journal().undoTo(mark);
             if (work.isExhausted() && context.isUndoable()) {
                 return Transition.PUT_OFF;
             }
             if (thrown instanceof RefusedException refusal && context.isUndoable()) {
                 return new Transition(refusal.reply(), List.of());
             }
-            parts.failures().add(new ServiceFailure(service, context.toString(), thrown));
+            env.failures().add(new ServiceFailure(service, context.toString(), thrown));
             return new Transition(ServiceFailure.reply(thrown, context.isUndoable()), List.of());
         }
     }
 
-    private Transition runHostCommand(Ordered command) {
-        Reply reply = parts.commands().apply(command, parts.services());
+    private Transition runCoreCommand(Ordered command) {
+        Reply reply = env.commands().apply(command, env.services());
         long now = now();
         if (!reply.effective() || now == command.agreedTimeMicros()) {
             return new Transition(reply, List.of());
         }
         check(now > command.agreedTimeMicros(), "agreed time went from %s to %s", command.agreedTimeMicros(), now);
-        return syncClocks(at(now, command), reply);
+        return notifyTimeAdvanced(at(now, command), reply);
     }
 
     /**
-     * Tells every service that agreed time advanced. What a service does with it stands or falls by itself: one that fails
-     * keeps neither the clock nor the others from going on.
+     * Reports to every service that agreed time has advanced. Each call is atomic, so a failing service stops neither
+     * the clock nor the other services.
      */
-    private Transition syncClocks(Ordered command, Reply reading) {
+    private Transition notifyTimeAdvanced(Ordered command, Reply reading) {
         Reply reply = reading;
         List<CommandContext.Publication> publications = new ArrayList<>();
-        for (int position = 0; position < parts.services().count(); position++) {
-            Transition told = syncClocks(command, position);
-            publications.addAll(told.publications());
-            if (told.reply().is(CoreStatus.SERVICE_FAILED)) {
-                reply = Reply.ended(CoreStatus.SERVICE_FAILED, told.reply().result());
+        for (int position = 0; position < env.services().count(); position++) {
+            Transition notified = notifyTimeAdvanced(command, position);
+            publications.addAll(notified.publications());
+            if (notified.reply().is(CoreStatus.SERVICE_FAILED)) {
+                reply = Reply.ended(CoreStatus.SERVICE_FAILED, notified.reply().result());
             }
         }
         return new Transition(reply, publications);
     }
 
-    private Transition syncClocks(Ordered command, int position) {
-        CommandContext context = new CommandContext(parts, command);
-        return guarded(parts.services().name(position), context, () -> {
-            Reply reply = context.syncClocks(position);
+    private Transition notifyTimeAdvanced(Ordered command, int position) {
+        CommandContext context = new CommandContext(env, command);
+        return guarded(env.services().name(position), context, () -> {
+            Reply reply = context.notifyTimeAdvanced(position);
             if (!reply.effective()) {
                 throw new IllegalStateException("a service refused what follows from the time: " + reply);
             }
@@ -253,7 +256,7 @@ final class BatchExecution {
                 command.origin());
     }
 
-    /** A copy, since it is remembered: a service may answer with a piece of something large, all of which would stay in memory. */
+    /** Limits a result, and copies it. Results are remembered, and a slice would keep its whole array in memory. */
     private Reply bounded(Reply reply) {
         if (reply.result().isEmpty()) {
             return reply.effective() && reply.isDone() ? Reply.DONE : reply;
@@ -267,17 +270,17 @@ final class BatchExecution {
     }
 
     private void publish(CommandContext.Publication publication) {
-        PublishedEvent event = parts.state().events.next(publication, sequence);
+        PublishedEvent event = env.state().events.next(publication, sequence);
         ByteString leaf = Leaf.newBuilder().setEvent(event).build().toByteString();
         answerBytes += leaf.size();
         events.add(new Execution.Answer(Optional.empty(), Optional.of(publication.topic()), leaf));
     }
 
     Execution end() {
-        parts.state().events.forgetIfTooMany();
-        parts.journal().commit();
+        env.state().events.forgetIfTooMany();
+        env.journal().commit();
         answers.addAll(events);
-        MerkleTree tree = Execution.tree(parts.state().configurations.chain().groupId(), sequence, answers);
+        MerkleTree tree = Execution.tree(env.state().configurations.chain().groupId(), sequence, answers);
         Digest chainHead = executed.add(tree.root()).digest();
         return new Execution(
                 sequence,
@@ -285,11 +288,11 @@ final class BatchExecution {
                 List.copyOf(answers),
                 tree,
                 List.copyOf(workDone),
-                parts.failures().take());
+                env.failures().take());
     }
 
     private long now() {
-        return parts.state().time.get().nowMicros();
+        return env.state().time.get().nowMicros();
     }
 
     /** The outcome of one command. */
@@ -298,12 +301,12 @@ final class BatchExecution {
     }
 
     /**
-     * How much work each client may ask of one batch, in steps of {@link org.kingcobra.bft.state.WorkMeter}. A command that finds too
-     * little left is not executed in this batch: it is AHEAD, and its envelope stays pending.
+     * The work budget of each client in one batch, in steps of {@link org.kingcobra.bft.state.WorkMeter}. A command
+     * that exceeds the remaining budget is not executed in this batch: it is AHEAD, and its envelope stays pending.
      */
     static final class WorkShares {
 
-        /** What any operation costs, and each 16 bytes of its payload. */
+        /** The base cost of an operation. Each 16 bytes of its payload add one step. */
         private static final long OPERATION_STEPS = 32;
 
         private static final int PAYLOAD_BYTES_PER_STEP = 16;
@@ -316,7 +319,7 @@ final class BatchExecution {
             return byClient.computeIfAbsent(client, unused -> new Share());
         }
 
-        /** Whether no batch has more room for a command of this size than {@code steps}. */
+        /** Whether {@code steps} is the largest budget that any batch gives to a command of this size. */
         static boolean isWhole(long steps, int payloadBytes) {
             return steps == EnvelopeWork.CLIENT_STEPS_MAX - own(payloadBytes);
         }
@@ -325,11 +328,11 @@ final class BatchExecution {
             return OPERATION_STEPS + payloadBytes / PAYLOAD_BYTES_PER_STEP;
         }
 
-        /** One client's part. */
+        /** One client's budget. */
         final class Share {
             private long ownLeft = EnvelopeWork.CLIENT_STEPS_MAX;
 
-            /** What the next command may cost beside its size; below 0 if it has to wait. */
+            /** The steps that the next command may spend beside the cost of its size; negative if it has to wait. */
             long left(int payloadBytes) {
                 return Math.min(left, ownLeft) - own(payloadBytes);
             }

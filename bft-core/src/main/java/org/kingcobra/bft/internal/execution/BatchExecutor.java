@@ -54,14 +54,14 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * One replica without its surroundings: a pure function from decided batches to replies, events and a chain of digests. Equal
- * batches give equal states, replies and digests, byte for byte. One thread at a time.
+ * Executes decided batches. It is a pure function from batches to replies, events and a chain of digests. Equal batches
+ * give equal states, replies and digests, byte for byte. Not thread-safe.
  */
 public final class BatchExecutor {
     /** The work of copying and hashing one page of the schema. */
     private static final int DESCRIBE_STEPS = 1 << 11;
 
-    private final Parts parts;
+    private final Environment env;
     private final boolean isPreset;
 
     private long sequence;
@@ -75,12 +75,12 @@ public final class BatchExecutor {
         this(genesis, check, mounts, ExecutionLimits.SEQUENTIAL);
     }
 
-    /** As the other, for a group that orders by these rules. */
+    /** An executor for a group with these limits. */
     public BatchExecutor(Genesis genesis, EnvelopeReader check, List<Mount> mounts, ExecutionLimits rules) {
         this(genesis, check, mounts, rules, Ed25519.fastest());
     }
 
-    /** As the other, with another scheme for the endorsements of configurations. */
+    /** An executor with another scheme for the signatures that commands carry. */
     public BatchExecutor(
             Genesis genesis,
             EnvelopeReader check,
@@ -91,9 +91,9 @@ public final class BatchExecutor {
     }
 
     /**
-     * A host for a group whose replicas may run different releases. No service is in force until a quorum has announced it
-     * (rule 19), so the state depends on the batches alone. The constructors instead put every mount in force from the first
-     * batch, in its newest version. They are for hosts that all have the same mounts for life.
+     * An executor for a group whose replicas may run different releases. No service is in force until a quorum has
+     * announced it (rule 19), so the state depends on the batches alone. The constructors instead put every mount in
+     * force from the first batch, in its newest version. They are for groups whose mounts never change.
      */
     public static BatchExecutor upgradable(
             Genesis genesis,
@@ -112,7 +112,7 @@ public final class BatchExecutor {
         CoreState state = new CoreState(genesis, journal, rules);
         CoreCommands commands = new CoreCommands(signatures, state, rules, this::query);
         MountedServices services = new MountedServices(release.mounts(), journal);
-        parts = new Parts(rules, check, journal, state, commands, services, new ServiceFailure.Log());
+        env = new Environment(rules, check, journal, state, commands, services, new ServiceFailure.Log());
         chainHead = genesis.groupId();
         isPreset = release.isPreset();
         if (isPreset) {
@@ -121,14 +121,14 @@ public final class BatchExecutor {
         journal.commit();
     }
 
-    /** Names the history in which this host executes, before its first batch. At first it has the id of the group. */
+    /** Sets the history, before the first batch. The default is the group's id. */
     public BatchExecutor inHistory(Digest history) {
-        parts.state.convictions.enter(history);
+        env.state.convictions.enter(history);
         return this;
     }
 
     public ExecutionLimits rules() {
-        return parts.rules;
+        return env.rules;
     }
 
     public long sequence() {
@@ -140,100 +140,100 @@ public final class BatchExecutor {
     }
 
     public long agreedTimeMicros() {
-        return parts.state.time.get().nowMicros();
+        return env.state.time.get().nowMicros();
     }
 
-    /** A number with which any instance of a key can go on if it has nothing in flight. */
+    /** An operation number with which any instance of a key can continue if it has nothing in flight. */
     public long firstFreeOperation(ClientId client) {
-        return Math.max(parts.state.clients.firstFreeOfKey(client), Limits.freshOperation(sequence));
+        return Math.max(env.state.clients.firstFreeOfKey(client), Limits.freshOperation(sequence));
     }
 
     /** The membership that decides the next sequence. */
     public MembershipChange membership() {
-        return parts.state.memberships.get().at(sequence + 1);
+        return env.state.memberships.get().at(sequence + 1);
     }
 
     /** The configuration that decides the next sequence. */
     public Configuration configuration() {
-        return parts.state.configurations.at(sequence + 1);
+        return env.state.configurations.at(sequence + 1);
     }
 
     /** All configurations that were ordered, whether or not the last has begun. */
     public ConfigurationChain configurations() {
-        return parts.state.configurations.chain();
+        return env.state.configurations.chain();
     }
 
     /** Whether the group serves this client now. */
     public boolean permits(ClientId client) {
-        return parts.permits(client);
+        return env.permits(client);
     }
 
     /** The proposed configuration, if it still lacks the endorsement of this voter. */
     public Optional<Configuration> toEndorse(ClientId voter) {
-        return parts.state.configurations.toEndorse(voter);
+        return env.state.configurations.toEndorse(voter);
     }
 
     /** Whether the proposal may still be withdrawn. Voters then consent to it, and must not sign it. */
     public boolean proposalLacksConsent() {
-        return parts.state.configurations.lacksConsent();
+        return env.state.configurations.lacksConsent();
     }
 
     public FaultRecord faultRecord() {
-        return parts.state.faultRecord();
+        return env.state.faultRecord();
     }
 
     /** Whether an ACCUSE command would convict a replica in the next batch. */
     public boolean wouldConvict(ByteString accusation) {
-        return parts.commands.wouldConvict(accusation, sequence);
+        return env.commands.wouldConvict(accusation, sequence);
     }
 
     /** The command that confirms the convictions of this state, if the group counts this voter for another list. */
     public Optional<ByteString> toConfirm(ClientId voter) {
-        ByteString convicted = Sanctions.encode(parts.state.convictions.convictedMembers());
-        return parts.state.sanctions.lacksConfirmation(voter, convicted)
+        ByteString convicted = Sanctions.encode(env.state.convictions.convictedMembers());
+        return env.state.sanctions.lacksConfirmation(voter, convicted)
                 ? Optional.of(CoreCommands.confirmConvicted(convicted))
                 : Optional.empty();
     }
 
     /** If this standby may replace a convicted voter now: how many standbys with lower ids may too. */
     public OptionalInt rankToTakeOver(ClientId standby) {
-        return parts.state.sanctions.rankToTakeOver(standby);
+        return env.state.sanctions.rankToTakeOver(standby);
     }
 
     /** The last membership that was ordered, whether or not it has begun. */
     public MembershipChange newestMembership() {
-        return parts.state.memberships.get().last();
+        return env.state.memberships.get().last();
     }
 
-    /** The membership that will follow on that, if one is decided; a batch that decides one is executed once. */
+    /** The membership that is ordered but does not decide the next sequence yet, if there is one. */
     public Optional<MembershipChange> nextMembership() {
-        return Optional.of(parts.state.memberships.get().last()).filter(last -> last.firstSequence() > sequence + 1);
+        return Optional.of(env.state.memberships.get().last()).filter(last -> last.firstSequence() > sequence + 1);
     }
 
     /** The first sequence of the newest configuration or service version, which may not have begun yet. */
     public long changedAt() {
-        return parts.state.versions.table().byTag().values().stream()
+        return env.state.versions.table().byTag().values().stream()
                 .mapToLong(ServiceVersions.InForce::since)
                 .reduce(newestMembership().configuredAt(), Math::max);
     }
 
     /** The usual size of a page of the state. */
     public int pageBytes() {
-        return parts.rules.pageBytes();
+        return env.rules.pageBytes();
     }
 
     /** Whether the group's services are known. Before that, every command for a service is refused. */
     public boolean hasServices() {
-        return isPreset || parts.state.versions.table().isRecorded();
+        return isPreset || env.state.versions.table().isRecorded();
     }
 
     private List<ServiceRange> ranges() {
-        return parts.services.ranges();
+        return env.services.ranges();
     }
 
     /** The command by which a replica announces these mounts. */
     public ByteString announcement() {
-        return CoreCommands.announce(parts.services.ranges());
+        return CoreCommands.announce(env.services.ranges());
     }
 
     /** As {@link #announcement()}, as if the code had no later version of each service than the function names for its tag. */
@@ -245,14 +245,14 @@ public final class BatchExecutor {
 
     /** Whether the group has not recorded these mounts as this replica's, and needs to. */
     public boolean lacksAnnouncement(ClientId replica) {
-        return (!isPreset || parts.state.versions.table().isRecorded())
-                && !parts.state.versions.hasAnnounced(replica, parts.services.ranges());
+        return (!isPreset || env.state.versions.table().isRecorded())
+                && !env.state.versions.hasAnnounced(replica, env.services.ranges());
     }
 
     /** The versions of all mounts, by ascending tag. */
     public List<ServiceStatus> services() {
-        return parts.services.ranges().stream()
-                .map(own -> parts.state.versions.status(own, parts.services.inForce(), sequence))
+        return env.services.ranges().stream()
+                .map(own -> env.state.versions.status(own, env.services.inForce(), sequence))
                 .toList();
     }
 
@@ -266,22 +266,23 @@ public final class BatchExecutor {
     }
 
     private void followVersions() {
-        Table table = parts.state.versions.table();
-        if (table.isRecorded() && !table.equals(parts.services.inForce())) {
-            parts.services.follow(table);
+        Table table = env.state.versions.table();
+        if (table.isRecorded() && !table.equals(env.services.inForce())) {
+            env.services.follow(table);
             switchedAt = sequence;
         }
     }
 
     /** The old blocks of its services' logs. A {@link #snapshot} holds only their roots. */
     public Archive archive() {
-        return parts.journal.archive();
+        return env.journal.archive();
     }
 
     /**
      * Executes the next batch.
      *
-     * @throws org.kingcobra.bft.state.ArchiveException if a command needed a lost file; this host must then be thrown away
+     * @throws org.kingcobra.bft.state.ArchiveException if a command needed a lost file; this executor must then be
+     *     thrown away
      * @throws UnfitServicesException if the batch puts a version in force that the mounts lack; likewise
      */
     public Execution apply(DecidedBatch batch) {
@@ -293,7 +294,7 @@ public final class BatchExecutor {
         return archive().guard(() -> execute(batch, listener));
     }
 
-    /** Hears of each operation that a batch executes, when its effects stand or are undone. */
+    /** Is called for each operation that a batch executes, after its changes are committed or undone. */
     @FunctionalInterface
     public interface OperationListener {
         void executed(OperationId id, RequestedOperation operation, Reply reply);
@@ -302,75 +303,75 @@ public final class BatchExecutor {
     private Execution execute(DecidedBatch batch, OperationListener listener) {
         check(batch.sequence() == sequence + 1, "batch %s after %s", batch.sequence(), sequence);
         sequence = batch.sequence();
-        parts.commands.beginBatch();
-        parts.state.beginBatch(sequence);
-        BatchExecution run = new BatchExecution(parts, sequence, chainHead, listener);
+        env.commands.beginBatch();
+        env.state.beginBatch(sequence);
+        BatchExecution run = new BatchExecution(env, sequence, chainHead, listener);
         for (int i = 0; i < batch.envelopes().size(); i++) {
             run.execute(batch.envelopes().get(i), batch.digest(i));
         }
         Execution execution = run.end();
         chainHead = execution.chainHead();
-        parts.state.endBatch(execution);
+        env.state.endBatch(execution);
         followVersions();
         return execution;
     }
 
-    /** The mounted service of this class, to look at between two batches; must not be changed. */
+    /** The mounted service of this class, for reading between two batches. The caller must not change it. */
     public <S> S service(Class<S> type) {
-        parts.journal.work().start(Long.MAX_VALUE);
-        return parts.services.find(type);
+        env.journal.work().start(Long.MAX_VALUE);
+        return env.services.find(type);
     }
 
-    /** The services in force by their names, to look at as with {@link #service}. */
+    /** The services in force by their names, for reading as with {@link #service}. */
     public SortedMap<String, Service> servicesInForce() {
         SortedMap<String, Service> services = new TreeMap<>();
-        for (int position = 0; position < parts.services.count(); position++) {
-            services.put(parts.services.name(position), parts.services.at(position));
+        for (int position = 0; position < env.services.count(); position++) {
+            services.put(env.services.name(position), env.services.at(position));
         }
         return services;
     }
 
     /**
-     * Answers a question to one service from the state of now, unordered: what this replica says, to be believed with others'
-     * ({@link org.kingcobra.bft.internal.client.FastRead}). Changes nothing.
+     * Answers a query from the current state, without ordering it and without changing anything. This is one replica's
+     * answer, which a client accepts only if others agree (rule 15).
      */
     public Reply read(int tag, ByteString query) {
-        parts.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX);
+        env.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX);
         Reply reply = archive().guard(() -> query(tag, query));
         if (reply.is(
                 CoreStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
-            Optional<Reply> page = parts.services.describe(query);
-            page.ifPresent(found -> parts.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX - DESCRIBE_STEPS));
+            Optional<Reply> page = env.services.describe(query);
+            page.ifPresent(found -> env.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX - DESCRIBE_STEPS));
             reply = page.orElse(reply);
         }
-        parts.journal.commit();
+        env.journal.commit();
         return reply;
     }
 
     /** The work of the {@link #read} that has just returned, in steps. */
     public long readSteps() {
-        return EnvelopeWork.CLIENT_STEPS_MAX - parts.journal.work().stepsLeft();
+        return EnvelopeWork.CLIENT_STEPS_MAX - env.journal.work().stepsLeft();
     }
 
-    /** What services threw in reads since the last batch, to be logged. */
+    /** The exceptions that services threw in reads since the last batch, for the log. */
     public List<ServiceFailure> takeFailures() {
-        return parts.failures.take();
+        return env.failures.take();
     }
 
-    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     private Reply query(int tag, ByteString query) {
         if (tag == CoreCommands.TAG) {
-            return parts.commands.query(query);
+            return env.commands.query(query);
         }
-        MountedServices.Route route = parts.services.route(tag, query);
+        MountedServices.Route route = env.services.route(tag, query);
         if (route.refusal().isPresent()) {
             return route.refusal().get();
         }
-        int mark = parts.journal.mark();
-        WorkMeter work = parts.journal.work();
+        int mark = env.journal.mark();
+        WorkMeter work = env.journal.work();
 
         try {
-            Service target = parts.services.at(route.position());
+            Service target = env.services.at(route.position());
             Reply reply = route.request().isPresent()
                     ? ((Dispatcher) target).ask(route.request().get())
                     : target.read(query);
@@ -384,27 +385,27 @@ public final class BatchExecutor {
             if (thrown instanceof RefusedException refusal) {
                 return refusal.reply();
             }
-            String service = parts.services.name(route.position());
-            parts.failures.add(new ServiceFailure(service, "a read after batch " + sequence, thrown));
+            String service = env.services.name(route.position());
+            env.failures.add(new ServiceFailure(service, "a read after batch " + sequence, thrown));
             return ServiceFailure.reply(thrown, true);
         } finally {
-            parts.journal.undoTo(mark);
+            env.journal.undoTo(mark);
         }
     }
 
-    /** Whether nothing of the envelope is left to be executed: each of its operations was, or has expired. */
+    /** Whether the envelope is spent: each of its operations was executed or has expired. */
     public boolean isSpent(Envelope envelope) {
-        return parts.state.clients.isSpent(envelope);
+        return env.state.clients.isSpent(envelope);
     }
 
     /**
-     * Whether nothing of the envelope was left to be executed in the state that decides what is valid at a sequence: the one
-     * W before it, which was executed here at most W-1 batches ago.
+     * Whether the envelope was spent in the state after {@code judged} - W, which decides validity at that sequence.
+     * This executor passed that state at most W-1 batches ago.
      */
     boolean wasSpentFor(long judged, Envelope envelope) {
-        long asOf = judged - parts.rules.window();
+        long asOf = judged - env.rules.window();
         check(asOf <= sequence && sequence < judged, "sequence %s judged after %s", judged, sequence);
-        return parts.state.clients.wasSpentAfter(asOf, envelope);
+        return env.state.clients.wasSpentAfter(asOf, envelope);
     }
 
     /** Replicas vote only in the membership of their next sequence, so all voters of a batch answer alike. */
@@ -414,14 +415,14 @@ public final class BatchExecutor {
 
     /** The leaf that answers a {@link #isSpent spent} envelope, from memory; changes nothing. */
     public ByteString answerToSpent(Envelope envelope) {
-        return parts.state.clients.answerToSpent(envelope);
+        return env.state.clients.answerToSpent(envelope);
     }
 
-    /** The digest of every part of the state, by name; brings what changed up to date. */
+    /** The root of each space, by name. Changed pages are digested first. */
     public SortedMap<String, Digest> stateRoots() {
         SortedMap<String, Digest> roots = new TreeMap<>();
-        roots.put(parts.state.space.name(), parts.state.space.root());
-        for (StateSpace space : parts.services.spaces()) {
+        roots.put(env.state.space.name(), env.state.space.root());
+        for (StateSpace space : env.services.spaces()) {
             roots.put(space.name(), space.root());
         }
         return roots;
@@ -433,41 +434,42 @@ public final class BatchExecutor {
     }
 
     /** Does the part of a later checkpoint's work that grows with the changes, so that the checkpoint causes no long pause. */
-    @SuppressWarnings("IllegalCatch") // the boundary to codecs that others write
+    @SuppressWarnings("IllegalCatch") // Codecs of users may throw anything.
     public void updatePages() {
         try {
-            parts.state.space.updatePages();
-            parts.services.spaces().forEach(StateSpace::updatePages);
+            env.state.space.updatePages();
+            env.services.spaces().forEach(StateSpace::updatePages);
         } catch (Throwable thrown) {
             stopUnlessCommon(thrown);
-            parts.failures.add(new ServiceFailure("a service", "the pages after batch " + sequence, thrown));
+            env.failures.add(new ServiceFailure("a service", "the pages after batch " + sequence, thrown));
         }
     }
 
     private FrozenState freeze() {
         FrozenState state = new FrozenState(sequence, chainHead);
-        parts.state.space.addTo(state);
-        parts.services.spaces().forEach(space -> space.addTo(state));
+        env.state.space.addTo(state);
+        env.services.spaces().forEach(space -> space.addTo(state));
         return state;
     }
 
     /**
-     * The state that a checkpoint vouches for. If a service throws when it is asked for its state, it does so at every replica: then
-     * the checkpoint has no pages, the group goes on, and nobody can be given this state. No log may be cut for it.
+     * The state for a checkpoint. A service that throws when it is asked for its state does so at every replica. The
+     * checkpoint then has no pages, and the group continues. Such a state cannot be transferred, and no log may be
+     * truncated for it.
      */
-    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     public FrozenState checkpoint() {
         try {
             return freeze();
         } catch (Throwable thrown) {
             stopUnlessCommon(thrown);
-            parts.failures.add(new ServiceFailure("a service", "the snapshot of batch " + sequence, thrown));
+            env.failures.add(new ServiceFailure("a service", "the snapshot of batch " + sequence, thrown));
             return new FrozenState(sequence, chainHead);
         }
     }
 
     /**
-     * Replaces the state. On failure this host is unusable and must be thrown away.
+     * Replaces the state. After a failure this executor is unusable and must be thrown away.
      *
      * @throws UnfitServicesException if the state has a version in force that the mounts lack
      */
@@ -477,25 +479,25 @@ public final class BatchExecutor {
         if (summary.getSpacesCount() == 0
                 || summary.getSequence() < 0
                 || summary.getChainHead().size() != Digest.BYTES) {
-            throw new MalformedStateException("expected a state with a sequence, a chain head and the host's space");
+            throw new MalformedStateException("expected a state with a sequence, a chain head and the executor's own space");
         }
         Iterator<Page> pages = image.pages().iterator();
-        parts.state.space.restore(layout.get(0), pages);
+        env.state.space.restore(layout.get(0), pages);
         followVersions();
-        int expected = 1 + parts.services.count();
+        int expected = 1 + env.services.count();
         if (summary.getSpacesCount() != expected) {
             throw new MalformedStateException("expected the state of " + expected + " spaces");
         }
         for (int i = 1; i < expected; i++) {
-            parts.services.spaces().get(i - 1).restore(layout.get(i), pages);
+            env.services.spaces().get(i - 1).restore(layout.get(i), pages);
         }
         if (pages.hasNext()) {
             throw new MalformedStateException("expected no more pages than the summary of a state names");
         }
-        parts.state.configurations.restored();
+        env.state.configurations.restored();
         sequence = summary.getSequence();
         chainHead = new Digest(summary.getChainHead());
-        parts.journal.commit();
+        env.journal.commit();
     }
 
     private static StateSummary summaryOf(StateImage image) throws MalformedStateException {
@@ -507,7 +509,8 @@ public final class BatchExecutor {
     }
 
     /**
-     * For a reader that lacks some services: restores only those that are mounted. This host must execute no batch afterwards.
+     * For a reader that lacks some services: restores only those that are mounted. This executor must execute no batch
+     * afterwards.
      *
      * @throws UnfitServicesException if the state has a version in force that one of the mounts lacks
      */
@@ -515,13 +518,13 @@ public final class BatchExecutor {
         StateSummary summary = summaryOf(image);
         List<StateImage.SpaceLayout> layout = image.layout();
         Iterator<Page> pages = image.pages().iterator();
-        parts.state.space.restore(layout.get(0), pages);
+        env.state.space.restore(layout.get(0), pages);
         Set<Integer> tags = ranges().stream().map(ServiceRange::tag).collect(ImmutableSet.toImmutableSet());
-        parts.services.follow(new Table(
+        env.services.follow(new Table(
                 true,
                 ImmutableSortedMap.copyOfSorted(
-                        Maps.filterKeys(parts.state.versions.table().byTag(), tags::contains))));
-        Map<String, StateSpace> mounted = Maps.uniqueIndex(parts.services.spaces(), StateSpace::name);
+                        Maps.filterKeys(env.state.versions.table().byTag(), tags::contains))));
+        Map<String, StateSpace> mounted = Maps.uniqueIndex(env.services.spaces(), StateSpace::name);
         for (StateImage.SpaceLayout space : Iterables.skip(layout, 1)) {
             StateSpace own = mounted.get(space.name());
             if (own != null) {
@@ -531,33 +534,33 @@ public final class BatchExecutor {
             }
         }
         sequence = summary.getSequence();
-        parts.journal.commit();
+        env.journal.commit();
     }
 
     /**
-     * The state with which another group goes on from this one. It has the services' state as it is, and a new state of the host.
+     * The initial state of a successor group. It has the services' state unchanged, and a new {@link CoreState}.
      *
-     * @param rules of the new group, with the same size of pages
-     * @param first the sequence that the state is to have, above this host's
+     * @param rules the new group's limits, with the same page size
+     * @param first the sequence of that state, above this executor's
      */
     public StateImage handOver(Genesis successor, ExecutionLimits rules, long first) {
-        parts.journal.work().start(Long.MAX_VALUE);
-        CoreState next = new CoreState(successor, parts.journal, rules);
-        next.inherit(parts.state, Limits.operationMax(sequence));
+        env.journal.work().start(Long.MAX_VALUE);
+        CoreState next = new CoreState(successor, env.journal, rules);
+        next.inherit(env.state, Limits.operationMax(sequence));
         FrozenState state = new FrozenState(
                 first, Digest.hasher().add(successor.groupId()).add(chainHead).digest());
         next.space.addTo(state);
-        parts.services.spaces().forEach(space -> space.addTo(state));
+        env.services.spaces().forEach(space -> space.addTo(state));
         return state.image();
     }
 
-    /** A batch that the two hosts have both executed, and that was another one for each; empty if none is known. */
+    /** A sequence at which the two executors have executed different batches; empty if none is known. */
     public OptionalLong fork(BatchExecutor other) {
-        return parts.state.starts.fork(other.parts.state.starts, Math.min(sequence, other.sequence));
+        return env.state.starts.fork(other.env.state.starts, Math.min(sequence, other.sequence));
     }
 
-    /** What a batch is executed with. */
-    record Parts(
+    /** The limits, state and services that the execution of a batch uses. */
+    record Environment(
             ExecutionLimits rules,
             EnvelopeReader check,
             Journal journal,

@@ -23,17 +23,17 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * External validity by the rules of a replica's host (rule 2). Two replicas give one verdict for a batch at a sequence,
- * whichever of the states between s-W and s-1 each is in.
+ * The external validity of batches (rule 2). All replicas give the same verdict for a batch at sequence s, in any of
+ * their states from s-W to s-1.
  */
 public final class BatchValidation implements Validation {
     private final CheckedEnvelopes envelopes;
-    private final Supplier<BatchExecutor> host;
+    private final Supplier<BatchExecutor> executor;
 
-    /** @param host the one of now, as a transferred state may bring another */
-    public BatchValidation(CheckedEnvelopes envelopes, Supplier<BatchExecutor> host) {
+    /** @param executor supplies the current executor, which a state transfer may replace */
+    public BatchValidation(CheckedEnvelopes envelopes, Supplier<BatchExecutor> executor) {
         this.envelopes = envelopes;
-        this.host = host;
+        this.executor = executor;
     }
 
     @Override
@@ -51,8 +51,8 @@ public final class BatchValidation implements Validation {
                     && envelope.filter(valid -> digests.add(valid.digest())
                                     && valid.isPossibleAt(sequence)
                                     && fitsRole(valid)
-                                    && tellsNoClockTwice(valid, clocks)
-                                    && !host.get().wasSpentFor(sequence, valid))
+                                    && hasNoRepeatedReading(valid, clocks)
+                                    && !executor.get().wasSpentFor(sequence, valid))
                             .isPresent();
         }
         return isValid ? Verdict.VALID : Verdict.INVALID;
@@ -63,18 +63,18 @@ public final class BatchValidation implements Validation {
      * small. A request, a FORWARD and a PROPOSE all meet this rule, and that of {@link EnvelopeCheck} on the size.
      */
     private boolean fitsRole(Envelope envelope) {
-        return !host.get().isReplica(envelope.client())
+        return !executor.get().isReplica(envelope.client())
                 || (envelope.sender().id() == 0
                         && envelope.bytes().size() <= Limits.REPLICA_ENVELOPE_BYTES_MAX
                         && envelope.operations().size() <= Limits.REPLICA_ENVELOPE_OPERATIONS_MAX
                         && envelope.operations().stream().allMatch(CoreCommands::isReplicaCommand)
-                        && tellsNoClockTwice(envelope, new TreeSet<>()));
+                        && hasNoRepeatedReading(envelope, new TreeSet<>()));
     }
 
-    /** At most one reading a replica and batch, so that no leader can play with their order (rule 12). */
-    private boolean tellsNoClockTwice(Envelope envelope, Set<ClientId> clocks) {
+    /** A batch holds at most one reading of each replica, so that no leader can reorder them (rule 12). */
+    private boolean hasNoRepeatedReading(Envelope envelope, Set<ClientId> clocks) {
         boolean isOnce = true;
-        if (host.get().isReplica(envelope.client())) {
+        if (executor.get().isReplica(envelope.client())) {
             for (RequestedOperation operation : envelope.operations()) {
                 isOnce = isOnce
                         && (CoreCommands.kindOf(operation) != HostCommand.CommandCase.CLOCK_READING
@@ -93,13 +93,13 @@ public final class BatchValidation implements Validation {
                 .filter(valid -> isOpen(valid)
                         && fitsRole(valid)
                         && digests.add(valid.digest())
-                        && tellsNoClockTwice(valid, clocks))
+                        && hasNoRepeatedReading(valid, clocks))
                 .isPresent());
     }
 
-    /** Whether it can be in the next batch. */
+    /** Whether the envelope may be in the next batch. */
     private boolean isOpen(Envelope envelope) {
-        return !host.get().isSpent(envelope) && envelope.isPossibleAt(host.get().sequence() + 1);
+        return !executor.get().isSpent(envelope) && envelope.isPossibleAt(executor.get().sequence() + 1);
     }
 
     @Override
@@ -123,7 +123,7 @@ public final class BatchValidation implements Validation {
     }
 
     private Applicant admits(Envelope valid) {
-        if (host.get().isSpent(valid)) {
+        if (executor.get().isSpent(valid)) {
             return Applicant.refused("every operation was executed before, or has expired");
         } else if (!isOpen(valid)) {
             return Applicant.refused(
@@ -133,7 +133,7 @@ public final class BatchValidation implements Validation {
                     "expected a replica's key to sign only a few of its own commands, and one clock reading at most,"
                             + " as instance 0");
         }
-        return new Applicant(Optional.of(valid.client()), "", !host.get().permits(valid.client()));
+        return new Applicant(Optional.of(valid.client()), "", !executor.get().permits(valid.client()));
     }
 
     @Override
@@ -141,22 +141,27 @@ public final class BatchValidation implements Validation {
         // A client's envelope can never be ordered once its key has become a replica's.
         return envelopes
                 .parse(envelope, digest)
-                .filter(known -> host.get().isSpent(known) || !fitsRole(known))
+                .filter(known -> executor.get().isSpent(known) || !fitsRole(known))
                 .isPresent();
     }
 
-    /** The remembered answer for a client that repeats a spent envelope. One that was just taken is not hashed again. */
+    /**
+     * The remembered answer for a client that repeats a spent envelope. An envelope that was just admitted is not
+     * hashed again.
+     */
     public Optional<ByteString> answerToSpent(ByteString envelope, Admission admission) {
         if (admission.outcome() == Admission.Outcome.TAKEN || admission.equals(Admission.ANSWERED)) {
             return Optional.empty();
         }
         return envelopes
                 .read(envelope, Digest.of(envelope))
-                .filter(host.get()::isSpent)
-                .map(host.get()::answerToSpent);
+                .filter(executor.get()::isSpent)
+                .map(executor.get()::answerToSpent);
     }
 
-    /** Whether evidence convicts whom it accuses: it is signed, and an envelope that it calls forged is. */
+    /**
+     * Whether evidence convicts the accused. It must be signed, and an envelope that it calls forged must be forged.
+     */
     public static boolean proves(Evidence evidence, Membership membership, EnvelopeCheck check) {
         return evidence.isSigned(membership)
                 && (!(evidence instanceof Evidence.ForgedEnvelope forged)
@@ -173,7 +178,7 @@ public final class BatchValidation implements Validation {
                 : ReplicaFault.Kind.PROPOSED_A_FORGERY;
     }
 
-    /** The key that encoded evidence convicts: the one that had the seat when it signed. */
+    /** The key that encoded evidence convicts: the one that had the replica id when it signed. */
     public static Optional<ClientId> convicted(ByteString bytes, ConfigurationChain chain, SignatureCheck signatures) {
         Optional<Membership> signers =
                 MessageCodec.historyOf(bytes, chain.groupId()).map(Membership.first(chain, signatures)::inHistory);

@@ -98,7 +98,7 @@ public final class Cbor {
 
         private Writer head(int type, long argument) {
             int width = width(argument);
-            makeRoom(1 + width);
+            ensureCapacity(1 + width);
             long low = width == 0 ? argument : ONE_BYTE + Integer.numberOfTrailingZeros(width);
             buffer[size++] = (byte) (type << 5 | (int) low);
             for (int i = width - 1; i >= 0; i--) {
@@ -108,13 +108,13 @@ public final class Cbor {
         }
 
         private Writer append(ByteString content) {
-            makeRoom(content.size());
+            ensureCapacity(content.size());
             content.copyTo(buffer, size);
             size += content.size();
             return this;
         }
 
-        private void makeRoom(int bytes) {
+        private void ensureCapacity(int bytes) {
             if (bytes > buffer.length - size) {
                 buffer = Arrays.copyOf(buffer, Math.max(2 * buffer.length, size + bytes));
             }
@@ -153,7 +153,7 @@ public final class Cbor {
             return utf8.toStringUtf8();
         }
 
-        /** Skips the head of an array of exactly so many items. */
+        /** Skips the head of an array of exactly this many items. */
         public Reader array(int items) {
             return exactly(ARRAY, items);
         }

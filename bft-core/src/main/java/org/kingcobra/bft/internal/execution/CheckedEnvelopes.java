@@ -11,8 +11,8 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Checks envelopes and remembers those that were found valid: a check is a pure function of the bytes, so that remembering its
- * answer changes nothing but the cost. One thread at a time.
+ * Checks envelopes, and caches the valid ones. A check is a pure function of the bytes, so the cache changes only the
+ * cost. Not thread-safe.
  */
 public final class CheckedEnvelopes implements EnvelopeReader {
     private static final long KEPT_BYTES_MAX = 64L << 20;
@@ -26,7 +26,7 @@ public final class CheckedEnvelopes implements EnvelopeReader {
         this(check, KEPT_BYTES_MAX);
     }
 
-    /** @param keptBytesMax what may be remembered, in bytes of memory */
+    /** @param keptBytesMax the most memory that the cache may take */
     public CheckedEnvelopes(EnvelopeCheck check, long keptBytesMax) {
         this.check = check;
         this.keptBytesMax = keptBytesMax;
@@ -87,7 +87,7 @@ public final class CheckedEnvelopes implements EnvelopeReader {
         }
     }
 
-    /** What is remembered, in bytes of memory. */
+    /** The memory that the cache takes. */
     long keptBytes() {
         return keptBytes;
     }
@@ -97,7 +97,7 @@ public final class CheckedEnvelopes implements EnvelopeReader {
         return check(bytes, digest).toOptional();
     }
 
-    /** The envelope of bytes that were found to be one before, whether or not that is remembered. */
+    /** Parses an envelope that was verified earlier, whether or not it is still cached. */
     Optional<Envelope> parse(ByteString bytes, Digest digest) {
         return Optional.ofNullable(valid.get(digest)).or(() -> check.parse(bytes, digest));
     }

@@ -25,29 +25,31 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 
 /**
- * The window of each client instance. It is not journaled: an operation stays executed even if it was refused.
+ * The window of each client instance, for exactly-once execution. It is not journaled: a refused operation stays
+ * executed.
  *
  * <ul>
- *   <li>A key has a limited number of places. Its next instance takes the place of the key's instance that was silent for
- *       longest. That raises the key's watermark, which binds no other key.
- *   <li>When all places of the group are taken, a newcomer takes that of the instance that was silent for longest. That
- *       raises the watermark of all keys.
+ *   <li>A key has a limited number of windows. Its next instance evicts the key's instance that was idle for longest.
+ *       That raises the key's watermark, which binds no other key.
+ *   <li>When the table is full, a new instance evicts the one that was idle for longest. That raises the watermark of
+ *       all keys.
  *   <li>Numbers below a watermark have expired for instances without a window, so nothing is executed twice.
  *   <li>The memory of one key is limited, and so is that of all keys. While results take more than half of it, the
- *       instance that was silent for longest loses its results. Otherwise a window without results is cut down to a floor.
+ *       instance that was idle for longest loses its results. Otherwise a window without results is reduced to its
+ *       floor.
  * </ul>
  */
 final class ClientTable implements ReplicatedCollection {
-    /** Stands for all clients that have no window: below its floor their operations have expired. */
+    /** Stands for all clients without a window. Their operations below its floor have expired. */
     private static final ClientInstance ANYBODY =
             ClientInstance.sole(new ClientId(ByteString.copyFrom(new byte[ClientId.BYTES])));
 
-    private static final Comparator<ClientWindow> SILENT_FIRST = Comparator.comparingLong(ClientWindow::lastActive);
+    private static final Comparator<ClientWindow> IDLE_FIRST = Comparator.comparingLong(ClientWindow::lastActive);
 
-    /** An instance and the sequence at which it lost its place; 0 for one that has it. */
-    private record Loss(ClientInstance owner, long sequence) implements Comparable<Loss> {
+    /** The key of a window in the pages: its instance, and the sequence of its eviction, or 0 if it is in the table. */
+    private record WindowKey(ClientInstance owner, long sequence) implements Comparable<WindowKey> {
         @Override
-        public int compareTo(Loss other) {
+        public int compareTo(WindowKey other) {
             int byOwner = owner.compareTo(other.owner);
             return byOwner != 0 ? byOwner : Long.compare(sequence, other.sequence);
         }
@@ -55,8 +57,8 @@ final class ClientTable implements ReplicatedCollection {
 
     private final ExecutionLimits rules;
     private final Set<ClientId> replicas;
-    private Predicate<ClientId> isSeated = client -> false;
-    /** Silent for longest first. */
+    private Predicate<ClientId> isMember = client -> false;
+    /** The least recently used window comes first. */
     private final LinkedHashMap<ClientInstance, ClientWindow> windows = new LinkedHashMap<>();
 
     /** The same windows by key. The order of a list is not part of the state. */
@@ -64,27 +66,27 @@ final class ClientTable implements ReplicatedCollection {
 
     private ClientWindow anybody = new ClientWindow(ANYBODY, 1, 0, 0);
 
-    /** What has lost its place in the last sequences, for {@link #wasSpentAfter}. */
-    private final TreeMap<Loss, ClientWindow> lost = new TreeMap<>();
+    /** The windows that were evicted in the last W sequences, for {@link #wasSpentAfter}. */
+    private final TreeMap<WindowKey, ClientWindow> evicted = new TreeMap<>();
 
     /** The windows that hold results, by when they were last used. */
-    private final TreeMap<Long, ClientWindow> answering = new TreeMap<>();
+    private final TreeMap<Long, ClientWindow> withResults = new TreeMap<>();
 
-    /** Those that hold no result, only what was executed, likewise. */
-    private final TreeMap<Long, ClientWindow> bare = new TreeMap<>();
+    /** The windows without results, by when they were last used. */
+    private final TreeMap<Long, ClientWindow> withoutResults = new TreeMap<>();
 
-    /** The windows that have a history, whose ends first first. */
+    /** The windows that have a history. The one whose history ends first comes first. */
     private final LinkedHashMap<ClientInstance, ClientWindow> changing = new LinkedHashMap<>();
 
-    private final EntryPages<Loss, ClientWindow> pages;
+    private final EntryPages<WindowKey, ClientWindow> pages;
     private long bytes;
     private long resultBytes;
     private long opened;
     private long sequence;
 
     /**
-     * @param replicas who always has a place
-     * @param rules how much is remembered, and how many sequences back {@link #wasSpentAfter} can be asked about
+     * @param replicas the keys that are never evicted
+     * @param rules the limits of memory, and the number of sequences that {@link #wasSpentAfter} can look back
      */
     ClientTable(List<ClientId> replicas, ExecutionLimits rules) {
         this.rules = rules;
@@ -97,9 +99,11 @@ final class ClientTable implements ReplicatedCollection {
         }
     }
 
-    /** Replicas that were added to the genesis take places of clients, and keep them while they have a seat. */
-    void keepPlacesOf(Predicate<ClientId> seated) {
-        isSeated = seated;
+    /**
+     * Replicas that joined after the genesis use the capacity for clients. They are not evicted while they are members.
+     */
+    void neverEvict(Predicate<ClientId> members) {
+        isMember = members;
     }
 
     /** Before the first batch: no client may use a number up to this one. */
@@ -108,7 +112,7 @@ final class ClientTable implements ReplicatedCollection {
         anybody = new ClientWindow(ANYBODY, number + 1, 0, 0);
     }
 
-    /** All changes from now on are of this batch. */
+    /** Attributes all further changes to this batch. */
     void beginBatch(long batch) {
         sequence = batch;
         long upTo = batch - rules.window();
@@ -116,27 +120,30 @@ final class ClientTable implements ReplicatedCollection {
             changing(anybody);
         }
         anybody.changesAt(batch, rules.window());
-        if (!lost.isEmpty()) {
-            List<Loss> past = lost.keySet().stream()
-                    .filter(loss -> loss.sequence() <= upTo)
+        if (!evicted.isEmpty()) {
+            List<WindowKey> past = evicted.keySet().stream()
+                    .filter(key -> key.sequence() <= upTo)
                     .toList();
-            past.forEach(lost::remove);
+            past.forEach(evicted::remove);
             past.forEach(pages::changed);
         }
         forgetHistories(upTo);
     }
 
-    /** To be called before anything of a window changes. */
+    /** Must be called before a window changes. */
     private void changing(ClientWindow window) {
         window.changing();
         changed(window.owner());
     }
 
     private void changed(ClientInstance owner) {
-        pages.changed(new Loss(owner, 0));
+        pages.changed(new WindowKey(owner, 0));
     }
 
-    /** Also of clients that never come back: what nobody asks for any more is not kept, however many they are. */
+    /**
+     * Drops the histories that nobody can ask for any more. That includes clients that never return, so they leave no
+     * residue.
+     */
     private void forgetHistories(long upTo) {
         Iterator<ClientWindow> oldest = changing.values().iterator();
         boolean isOver = true;
@@ -163,7 +170,7 @@ final class ClientTable implements ReplicatedCollection {
         ClientWindow found = windows.remove(owner);
         if (found == null) {
             long floor = watermark(owner.client()); // Its own earlier numbers are below.
-            found = new ClientWindow(owner, floor, sequence, makePlaceFor(owner.client()));
+            found = new ClientWindow(owner, floor, sequence, evictFor(owner.client()));
             add(found);
         } else {
             windows.put(owner, found);
@@ -185,10 +192,13 @@ final class ClientTable implements ReplicatedCollection {
         return byKey.getOrDefault(key, List.of());
     }
 
-    /** Drops a window if the key or the group has no free place. Returns the watermark that the newcomer inherits, or 0. */
-    private long makePlaceFor(ClientId key) {
+    /**
+     * Evicts a window if the key or the table is at its limit. Returns the watermark that the new window inherits, or
+     * 0.
+     */
+    private long evictFor(ClientId key) {
         if (windowsOf(key).size() >= rules.instancesMax()) {
-            return drop(Collections.min(windowsOf(key), SILENT_FIRST));
+            return drop(Collections.min(windowsOf(key), IDLE_FIRST));
         }
         if (windows.size() >= rules.clientsMax() + replicas.size()) {
             windows.values().stream()
@@ -199,29 +209,29 @@ final class ClientTable implements ReplicatedCollection {
         return 0;
     }
 
-    private void dropForAnybody(ClientWindow silent) {
+    private void dropForAnybody(ClientWindow idle) {
         changing(anybody);
-        anybody.raiseFloor(drop(silent));
+        anybody.raiseFloor(drop(idle));
     }
 
     /** Returns the watermark that must stand in for the window from now on. */
-    private long drop(ClientWindow silent) {
-        windows.remove(silent.owner());
-        List<ClientWindow> ofKey = windowsOf(silent.owner().client());
-        ofKey.remove(silent);
+    private long drop(ClientWindow idle) {
+        windows.remove(idle.owner());
+        List<ClientWindow> ofKey = windowsOf(idle.owner().client());
+        ofKey.remove(idle);
         if (ofKey.isEmpty()) {
-            byKey.remove(silent.owner().client());
+            byKey.remove(idle.owner().client());
         }
-        changing.remove(silent.owner());
-        changing(silent);
-        leave(silent);
-        if (silent.openedAt() < sequence) {
-            silent.forgetEverything(sequence, rules.window());
-            Loss loss = new Loss(silent.owner(), sequence);
-            lost.put(loss, silent);
-            pages.changed(loss);
+        changing.remove(idle.owner());
+        changing(idle);
+        leave(idle);
+        if (idle.openedAt() < sequence) {
+            idle.forgetEverything(sequence, rules.window());
+            WindowKey key = new WindowKey(idle.owner(), sequence);
+            evicted.put(key, idle);
+            pages.changed(key);
         }
-        return silent.watermarkWhenDropped();
+        return idle.watermarkWhenDropped();
     }
 
     void close(ClientWindow changedWindow) {
@@ -229,29 +239,30 @@ final class ClientTable implements ReplicatedCollection {
         keepHistory(changedWindow);
         List<ClientWindow> ofKey = windowsOf(changedWindow.owner().client());
         while (sum(ofKey, ClientWindow::bytes) > Limits.REMEMBERED_BYTES_PER_KEY) {
-            forgetSomethingOf(ofKey);
+            freeMemoryOf(ofKey);
         }
         while (bytes > rules.rememberedBytesMax()) {
-            forgetSomething();
+            freeMemory();
         }
     }
 
     /**
-     * Results where they can be spared: who lacks one can ask for what became of it, and who lost a number to a raised floor cannot
-     * use it again. Half of the room is theirs, or many who never come back would leave none for them.
+     * Frees memory, preferably of results. A client without its result can still learn whether the operation took
+     * effect, but one whose floor was raised loses numbers. Results keep half of the memory, or idle clients would
+     * leave none for them.
      */
-    private void forgetSomething() {
-        boolean sparesResults = bare.isEmpty() || resultBytes > rules.rememberedBytesMax() / 2;
-        shrink((sparesResults ? answering : bare).firstEntry().getValue());
+    private void freeMemory() {
+        boolean dropsResults = withoutResults.isEmpty() || resultBytes > rules.rememberedBytesMax() / 2;
+        shrink((dropsResults ? withResults : withoutResults).firstEntry().getValue());
     }
 
     /** The same rule within the windows of one key. */
-    private void forgetSomethingOf(List<ClientWindow> ofKey) {
-        boolean sparesResults = sum(ofKey, ClientWindow::resultBytes) > Limits.REMEMBERED_BYTES_PER_KEY / 2
+    private void freeMemoryOf(List<ClientWindow> ofKey) {
+        boolean dropsResults = sum(ofKey, ClientWindow::resultBytes) > Limits.REMEMBERED_BYTES_PER_KEY / 2
                 || ofKey.stream().noneMatch(window -> window.bytes() > 0 && window.resultBytes() == 0);
         shrink(ofKey.stream()
-                .filter(window -> window.bytes() > 0 && (window.resultBytes() > 0) == sparesResults)
-                .min(SILENT_FIRST)
+                .filter(window -> window.bytes() > 0 && (window.resultBytes() > 0) == dropsResults)
+                .min(IDLE_FIRST)
                 .orElseThrow());
     }
 
@@ -264,31 +275,31 @@ final class ClientTable implements ReplicatedCollection {
     }
 
     /** A window loses its results. A window without results loses everything but a floor. */
-    private void shrink(ClientWindow silent) {
-        leave(silent);
-        changing(silent);
-        if (silent.resultBytes() > 0) {
-            silent.forgetResults();
+    private void shrink(ClientWindow idle) {
+        leave(idle);
+        changing(idle);
+        if (idle.resultBytes() > 0) {
+            idle.forgetResults();
         } else {
-            silent.forgetEverything(sequence, rules.window());
+            idle.forgetEverything(sequence, rules.window());
         }
-        enter(silent);
-        keepHistory(silent);
+        enter(idle);
+        keepHistory(idle);
     }
 
     private void enter(ClientWindow closed) {
         bytes += closed.bytes();
         resultBytes += closed.resultBytes();
         if (closed.bytes() > 0) {
-            (closed.resultBytes() > 0 ? answering : bare).put(closed.lastActive(), closed);
+            (closed.resultBytes() > 0 ? withResults : withoutResults).put(closed.lastActive(), closed);
         }
     }
 
     private void leave(ClientWindow changing) {
         bytes -= changing.bytes();
         resultBytes -= changing.resultBytes();
-        answering.remove(changing.lastActive());
-        bare.remove(changing.lastActive());
+        withResults.remove(changing.lastActive());
+        withoutResults.remove(changing.lastActive());
     }
 
     /** Numbers below this have expired for the key's instances without a window. */
@@ -335,11 +346,10 @@ final class ClientTable implements ReplicatedCollection {
     /** The windows that a key had after a batch. */
     private List<ClientWindow> windowsAfter(long batch, ClientId key) {
         List<ClientWindow> then = new ArrayList<>(windowsOf(key));
-        lost.subMap(
-                        new Loss(new ClientInstance(key, Long.MIN_VALUE), 0),
-                        new Loss(new ClientInstance(key, Long.MAX_VALUE), Long.MAX_VALUE))
-                .forEach((loss, window) -> {
-                    if (loss.sequence() > batch) {
+        evicted.subMap(
+                        new WindowKey(new ClientInstance(key, Long.MIN_VALUE), 0),
+                        new WindowKey(new ClientInstance(key, Long.MAX_VALUE), Long.MAX_VALUE))
+                .forEach((eviction, window) -> { if (eviction.sequence() > batch) {
                         then.add(window);
                     }
                 });
@@ -376,10 +386,10 @@ final class ClientTable implements ReplicatedCollection {
     }
 
     private boolean isReplica(ClientId client) {
-        return replicas.contains(client) || isSeated.test(client);
+        return replicas.contains(client) || isMember.test(client);
     }
 
-    /** What all windows take. */
+    /** The memory that all windows take. */
     long bytes() {
         return bytes;
     }
@@ -389,27 +399,25 @@ final class ClientTable implements ReplicatedCollection {
         return pages.all();
     }
 
-    /** What its pages are made of. */
-    private final class Contents implements EntryPages.Entries<Loss, ClientWindow> {
+    /** The windows, as the pages read them. */
+    private final class Contents implements EntryPages.Entries<WindowKey, ClientWindow> {
         @Override
-        public ByteString encodeKey(Loss loss) {
-            ByteString key = loss.owner().client().key().concat(Codec.LONG.encode(loss.sequence()));
-            return loss.owner().id() == 0
-                    ? key
-                    : key.concat(Codec.LONG.encode(loss.owner().id()));
+        public ByteString encodeKey(WindowKey window) {
+            ByteString key = window.owner().client().key().concat(Codec.LONG.encode(window.sequence()));
+            return window.owner().id() == 0 ? key : key.concat(Codec.LONG.encode(window.owner().id()));
         }
 
         @Override
-        public @Nullable ClientWindow get(Loss loss) {
-            if (loss.sequence() > 0) {
-                return lost.get(loss);
+        public @Nullable ClientWindow get(WindowKey key) {
+            if (key.sequence() > 0) {
+                return evicted.get(key);
             }
-            return loss.owner().equals(ANYBODY) ? anybody : windows.get(loss.owner());
+            return key.owner().equals(ANYBODY) ? anybody : windows.get(key.owner());
         }
 
         @Override
-        public EntryPages.EncodedEntry encode(Loss loss, ClientWindow window) {
-            return new EntryPages.EncodedEntry(ByteString.EMPTY, WindowCodec.encode(window, loss.sequence()));
+        public EntryPages.EncodedEntry encode(WindowKey key, ClientWindow window) {
+            return new EntryPages.EncodedEntry(ByteString.EMPTY, WindowCodec.encode(window, key.sequence()));
         }
 
         @Override
@@ -427,9 +435,9 @@ final class ClientTable implements ReplicatedCollection {
     public void restore(List<Page> given) throws MalformedStateException {
         windows.clear();
         byKey.clear();
-        lost.clear();
-        answering.clear();
-        bare.clear();
+        evicted.clear();
+        withResults.clear();
+        withoutResults.clear();
         changing.clear();
         pages.clear();
         bytes = 0;
@@ -438,14 +446,14 @@ final class ClientTable implements ReplicatedCollection {
         List<ClientWindow> placed = new ArrayList<>();
         for (WindowCodec.Stored stored : decode(given)) {
             if (stored.forgottenAt() > 0) {
-                lost.put(new Loss(stored.window().owner(), stored.forgottenAt()), stored.window());
+                evicted.put(new WindowKey(stored.window().owner(), stored.forgottenAt()), stored.window());
             } else if (stored.window().owner().equals(ANYBODY)) {
                 anybody = stored.window();
             } else {
                 placed.add(stored.window());
             }
         }
-        placed.sort(SILENT_FIRST);
+        placed.sort(IDLE_FIRST);
         for (ClientWindow restored : placed) {
             if (windows.containsKey(restored.owner())) {
                 throw new MalformedStateException("expected each instance once, got " + restored.owner() + " twice");
@@ -454,10 +462,10 @@ final class ClientTable implements ReplicatedCollection {
             enter(restored);
             opened = Math.max(opened, restored.lastActive());
         }
-        // Only now: the pages drop changed keys that have no entry.
+        // This comes last, because the pages drop changed keys that have no entry.
         changed(ANYBODY);
         windows.keySet().forEach(this::changed);
-        lost.keySet().forEach(pages::changed);
+        evicted.keySet().forEach(pages::changed);
         windows.values().stream()
                 .filter(restored -> !restored.history().isEmpty())
                 .sorted(Comparator.comparingLong(restored -> restored.history().newest()))

@@ -15,7 +15,7 @@ import org.kingcobra.bft.state.Page;
 
 /**
  * One instance's executed operations and their results, from its floor upwards (rule 16). Results are kept within a
- * limit. That an operation above the floor was executed is never forgotten.
+ * limit. The window never forgets that an operation above the floor was executed.
  */
 final class ClientWindow {
     private final ClientInstance owner;
@@ -34,7 +34,7 @@ final class ClientWindow {
      * A window in which nothing was executed.
      *
      * @param openedAt the sequence of the first batch after which it is in force
-     * @param keyWatermark above all numbers of the key's instances whose place this one has inherited; 0 if there are none
+     * @param keyWatermark above all numbers of the key's instances that this one has evicted; 0 if there are none
      */
     ClientWindow(ClientInstance owner, long floor, long openedAt, long keyWatermark) {
         this.owner = owner;
@@ -43,12 +43,12 @@ final class ClientWindow {
         this.openedAt = openedAt;
     }
 
-    /** Where it stands in the state that is digested. */
+    /** Sets the page of the state that holds this window. */
     void placedIn(Page newPage) {
         page = newPage;
     }
 
-    /** To be called before anything of it changes. */
+    /** Must be called before the window changes. */
     void changing() {
         if (page != null) {
             page.changing();
@@ -83,18 +83,20 @@ final class ClientWindow {
                 : Math.max(floor, runs.lastEntry().getValue().end());
     }
 
-    /** When it was last used, as a count of envelopes. */
+    /** The time of its last use, as a count of envelopes. */
     long lastActive() {
         return lastActive;
     }
 
-    /** @param batch the sequence of all changes until it is used again */
+    /** @param batch the sequence of all changes until its next use */
     void usedAt(long count, long batch, int window) {
         lastActive = count;
         changesAt(batch, window);
     }
 
-    /** All changes from now on are of this batch; of how it was more than a window of batches ago nothing is kept. */
+    /**
+     * Attributes all further changes to this batch, and drops the history from more than {@code window} batches ago.
+     */
     void changesAt(long batch, int window) {
         sequence = batch;
         history.forgetBefore(batch - window);
@@ -108,17 +110,17 @@ final class ClientWindow {
         return runs.values();
     }
 
-    /** What it takes in memory; a function of its content. */
+    /** The memory that the window takes. It depends on the contents alone. */
     long bytes() {
         return bytes;
     }
 
-    /** What its results take of that. */
+    /** The part of that memory that its results take. */
     long resultBytes() {
         return resultBytes;
     }
 
-    /** Forgets everything below; a lower floor than before is ignored. */
+    /** Raises the floor, and forgets the operations below it. A lower floor is ignored. */
     void raiseFloor(long newFloor) {
         if (newFloor > floor) {
             history.add(new WindowHistory.Raise(sequence, floor));
@@ -136,7 +138,7 @@ final class ClientWindow {
         return number - floor >= Limits.WINDOW_OPERATIONS;
     }
 
-    /** The run in which the operation was executed; of no use below the floor. */
+    /** The run that holds an operation. The result is meaningless below the floor. */
     Optional<ExecutedRun> find(long number) {
         Map.Entry<Long, ExecutedRun> nearest = runs.floorEntry(number);
         return nearest != null && number < nearest.getValue().end()
@@ -157,7 +159,7 @@ final class ClientWindow {
         put(run);
     }
 
-    /** Takes back what it held when it was encoded: also a run that a raised floor has cut. Its history is added by the caller. */
+    /** Restores the encoded runs, including one that begins below the floor. The caller adds the history. */
     void restore(long activity, List<ExecutedRun> encoded) {
         lastActive = activity;
         encoded.forEach(this::put);
@@ -218,7 +220,7 @@ final class ClientWindow {
                 .orElse(number);
     }
 
-    /** Forgets what was executed, and raises the floor so that nothing of it can be executed again. */
+    /** Forgets all runs, and raises the floor so that none of their operations can be executed again. */
     void forgetEverything(long batch, int window) {
         changesAt(batch, window);
         if (!runs.isEmpty()) {
@@ -231,13 +233,13 @@ final class ClientWindow {
      * for s judges by the state after s-W (rule 2).
      */
     static final class WindowHistory {
-        /** At a sequence the floor rose from here. */
+        /** The floor rose at this sequence, from this value. */
         record Raise(long sequence, long from) {}
 
         /** Operations that were executed at a sequence and that the floor passed at a later one. */
         record Passed(long first, long end, long executedAt, long passedAt) {}
 
-        private final ArrayDeque<Raise> raises = new ArrayDeque<>(1); // most windows have none
+        private final ArrayDeque<Raise> raises = new ArrayDeque<>(1); // Most windows have none.
         private final TreeMap<Long, Passed> passed = new TreeMap<>();
         private long newest;
         private long oldestPassedAt = Long.MAX_VALUE;
@@ -250,7 +252,7 @@ final class ClientWindow {
             return passed.values();
         }
 
-        /** The last sequence at which there was anything to add. */
+        /** The sequence of the newest entry. */
         long newest() {
             return newest;
         }
@@ -259,7 +261,7 @@ final class ClientWindow {
             return raises.isEmpty() && passed.isEmpty();
         }
 
-        /** The floor rises at a sequence; what counts is where it was when that began. */
+        /** Records a raise. Only the first of a sequence counts, because it has the floor from before that batch. */
         void add(Raise raise) {
             newest = Math.max(newest, raise.sequence());
             if (raises.isEmpty() || raises.getLast().sequence() < raise.sequence()) {
@@ -273,7 +275,7 @@ final class ClientWindow {
             passed.put(run.first(), run);
         }
 
-        /** Nobody asks any more how it was before the end of this sequence. */
+        /** Drops the entries up to this sequence, which no validation needs any more. */
         void forgetBefore(long sequence) {
             while (!raises.isEmpty() && raises.getFirst().sequence() <= sequence) {
                 raises.removeFirst();
@@ -284,7 +286,7 @@ final class ClientWindow {
             }
         }
 
-        /** The floor after a sequence, given the one now. */
+        /** The floor after a sequence, given the current one. */
         long floorAfter(long sequence, long now) {
             for (Raise raise : raises) {
                 if (raise.sequence() > sequence) {
@@ -294,7 +296,7 @@ final class ClientWindow {
             return now;
         }
 
-        /** The run of this operation that the floor has passed, if it was executed up to a sequence. */
+        /** The passed run that holds this operation, if it was executed up to a sequence. */
         Optional<Passed> find(long number, long sequence) {
             return Optional.ofNullable(passed.floorEntry(number))
                     .map(Map.Entry::getValue)

@@ -28,9 +28,12 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.WorkMeter;
 
-/** One command on its way through the services: what they emit is heard above, what they publish waits for the end. */
+/**
+ * One command on its way through the services. Emitted events go to the services above, and publications wait until the
+ * command ends.
+ */
 final class CommandContext {
-    /** Something to push to the subscribers of a topic. */
+    /** An event for the subscribers of a topic. */
     record Publication(String topic, ByteString payload) {
         Publication {
             Codec.STRING.check(requireNonNull(topic, "expected a topic"));
@@ -45,7 +48,10 @@ final class CommandContext {
         }
     }
 
-    /** What it costs to tell one service above of an event, to publish one, and each so many bytes of it. */
+    /**
+     * The steps to pass an event to one service, and to publish one. A published event costs a further step for each 32
+     * bytes.
+     */
     private static final int EMIT_STEPS = 4;
 
     private static final int PUBLISH_STEPS = 64;
@@ -55,7 +61,7 @@ final class CommandContext {
     /** Calls between typed services may form a cycle. This limit ends it before any replica's stack does. */
     private static final int CALL_DEPTH_MAX = 16;
 
-    private final BatchExecutor.Parts parts;
+    private final BatchExecutor.Environment env;
     private final MountedServices services;
     private final WorkMeter work;
     private final Configurations configurations;
@@ -66,20 +72,20 @@ final class CommandContext {
     private int callDepth;
     private boolean isUndoable = true;
 
-    CommandContext(BatchExecutor.Parts parts, Ordered command) {
-        this.parts = parts;
-        this.services = parts.services();
-        this.work = parts.journal().work();
-        this.configurations = parts.state().configurations;
+    CommandContext(BatchExecutor.Environment env, Ordered command) {
+        this.env = env;
+        this.services = env.services();
+        this.work = env.journal().work();
+        this.configurations = env.state().configurations;
         this.command = command;
     }
 
-    /** Whether the journal holds all that the services which took part may have changed. */
+    /** Whether the journal holds all changes of the services that have taken part. */
     boolean isUndoable() {
         return isUndoable;
     }
 
-    /** What is going on, for people. */
+    /** Describes the command, for the log. */
     @Override
     public String toString() {
         return "operation " + command.operation().number() + " of " + command.client() + " in batch "
@@ -94,7 +100,7 @@ final class CommandContext {
     /** Executes the command in its service, and passes on the events that follow from it. */
     Reply apply(Route route) {
         Reply reply = execute(route, command, OptionalInt.empty());
-        return reply.effective() ? heardAbove(reply) : reply;
+        return reply.effective() ? deliverEmitted(reply) : reply;
     }
 
     private Reply execute(Route route, Ordered ordered, OptionalInt caller) {
@@ -106,10 +112,10 @@ final class CommandContext {
     }
 
     /** Reports to the service at a position that agreed time advanced. */
-    Reply syncClocks(int position) {
+    Reply notifyTimeAdvanced(int position) {
         try {
             enter(position).onTime(command, new View(position));
-            return heardAbove(Reply.DONE);
+            return deliverEmitted(Reply.DONE);
         } catch (RefusedException e) {
             return e.reply();
         }
@@ -117,7 +123,7 @@ final class CommandContext {
 
     /** Runs a part of the command. Unless it takes effect, its changes and events are undone. */
     private Reply undoneUnlessEffective(Supplier<Reply> part) {
-        int mark = parts.journal().mark();
+        int mark = env.journal().mark();
         int emittedBefore = emitted.size();
         int publishedBefore = publications.size();
         Reply reply = null;
@@ -127,7 +133,7 @@ final class CommandContext {
             reply = e.reply();
         } finally {
             if (reply == null || !reply.effective()) {
-                parts.journal().undoTo(mark);
+                env.journal().undoTo(mark);
                 emitted.subList(emittedBefore, emitted.size()).clear();
                 publications.subList(publishedBefore, publications.size()).clear();
             }
@@ -136,7 +142,7 @@ final class CommandContext {
     }
 
     /** Runs a timer or a lapse in this fresh context. */
-    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     private Reply attempt(int position, Supplier<String> description, Function<Context, Reply> step) {
         long stepsBefore = work.stepsLeft();
         work.start(EnvelopeWork.CLIENT_STEPS_MAX);
@@ -145,7 +151,7 @@ final class CommandContext {
             return undoneUnlessEffective(() -> {
                 Reply reply = step.apply(new View(position));
                 if (reply.effective()) {
-                    Reply heard = undoneUnlessEffective(() -> heardAbove(Reply.DONE));
+                    Reply heard = undoneUnlessEffective(() -> deliverEmitted(Reply.DONE));
                     checkState(heard.effective(), "a listener has refused what falls due: %s", heard);
                 }
                 checkState(!work.isExhausted(), "expected no more work than one command may cost");
@@ -154,7 +160,7 @@ final class CommandContext {
         } catch (Throwable thrown) {
             stopUnlessCommon(thrown);
             String during = description.get() + " in batch " + command.sequence();
-            parts.failures().add(new ServiceFailure(services.name(position), during, thrown));
+            env.failures().add(new ServiceFailure(services.name(position), during, thrown));
             Reply failed = ServiceFailure.reply(thrown, /* isUndone= */ true);
             if (work.isExhausted() || ServiceFailure.isError(failed)) {
                 work.start(0);
@@ -169,7 +175,7 @@ final class CommandContext {
         return publications;
     }
 
-    private Reply heardAbove(Reply reply) {
+    private Reply deliverEmitted(Reply reply) {
         for (int heard = 0; heard < emitted.size(); heard++) { // A listener may emit further events.
             Emitted next = emitted.get(heard);
             for (int position = next.emitter + 1; position < services.count(); position++) {
@@ -261,7 +267,7 @@ final class CommandContext {
 
         @Override
         public Reply attempt(Ordered cause, Supplier<String> description, Function<Context, Reply> step) {
-            CommandContext own = new CommandContext(parts, cause);
+            CommandContext own = new CommandContext(env, cause);
             Reply reply = own.attempt(position, description, step);
             publications.addAll(own.publications);
             return reply;

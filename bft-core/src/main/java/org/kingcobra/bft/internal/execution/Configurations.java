@@ -53,7 +53,7 @@ final class Configurations {
         this.chain = ConfigurationChain.of(genesis);
     }
 
-    /** The state was replaced. */
+    /** Rebuilds the chain after the state was replaced. */
     void restored() throws MalformedStateException {
         long newest = Membership.configurationOf(memberships.get().last().id());
         try {
@@ -169,7 +169,7 @@ final class Configurations {
         return MembershipStatus.CODEC.encode(new MembershipStatus(current, vacant));
     }
 
-    /** On the authority's command about a seat. */
+    /** On the authority's command about a replica. */
     Reply reconfigure(ReconfigureProto change) {
         return change.getKind() == ReconfigureProto.Kind.WITHDRAW
                 ? withdraw()
@@ -198,7 +198,7 @@ final class Configurations {
     }
 
     /**
-     * If nothing else is proposed and the change fits: propose it, and answer its number. It takes the place of a standby's
+     * If nothing else is proposed and the change fits: propose it, and answer its number. It replaces a standby's
      * proposal that lacks consent, so the authority goes first.
      */
     private Reply propose(UnaryOperator<Configuration> change, boolean mayLowerF) {
@@ -253,7 +253,7 @@ final class Configurations {
         };
     }
 
-    /** A key has one seat and one term. So a convicted key never returns, and neither does an old REJOIN. */
+    /** A key joins the group only once. So a convicted key never returns, and neither does an old REJOIN. */
     private ClientId unusedKey(ReconfigureProto change) {
         ClientId key = new ClientId(change.getKey());
         checkArgument(
@@ -263,25 +263,25 @@ final class Configurations {
         return key;
     }
 
-    /** A vacant seat is filled by an ordered command, so the others must be a quorum. */
+    /** A new replica joins by an ordered command, so the others must be a quorum. */
     private void checkQuorum(Configuration now, Configuration next, boolean mayLowerF) {
         checkArgument(
                 mayLowerF || next.size().f() >= now.size().f(),
                 "the group would tolerate %s faults instead of %s: allow a lower f explicitly",
                 next.size().f(),
                 now.size().f());
-        long seated = next.voters().stream()
+        long joined = next.voters().stream()
                 .filter(replicaId -> next.sharesVoter(now, replicaId)
                         && !memberships.get().last().isVacant(replicaId))
                 .count();
         checkArgument(
-                seated >= next.size().quorum(),
+                joined >= next.size().quorum(),
                 "%s replicas would vote, and a quorum is %s: let new replicas join first",
-                seated,
+                joined,
                 next.size().quorum());
     }
 
-    /** On an accepted REJOIN, if the seat holds a learner: propose that it votes. */
+    /** On an accepted REJOIN, if the replica is a learner: propose that it votes. */
     void promote(int replicaId) {
         Member holder = chain.newest().holder(replicaId).orElseThrow();
         if (!holder.votes() && !holder.isStandby()) {

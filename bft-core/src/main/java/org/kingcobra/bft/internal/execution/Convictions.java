@@ -50,7 +50,7 @@ final class Convictions {
     private final ReplicatedMap<Long, Conviction> byNumber;
     private final ReplicatedMap<Long, ByteString> evidence;
 
-    /** It is equal at all replicas that order together, so it needs no place in the state. */
+    /** It is equal at all replicas that order together, so the state need not hold it. */
     private Digest history;
 
     Convictions(StateSpace space, Configurations configurations) {

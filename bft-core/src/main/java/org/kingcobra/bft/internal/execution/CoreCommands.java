@@ -32,9 +32,12 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
-/** The commands that the host itself executes: clock readings, changes of the membership, accusations and ordered reads. */
+/**
+ * The commands that the executor handles itself: clock readings, changes of the membership, accusations and ordered
+ * reads.
+ */
 public final class CoreCommands {
-    /** The tag that they carry. */
+    /** The tag of these commands. */
     public static final int TAG = AuthorityCommands.TAG;
 
     /** The nonce of a later incarnation. */
@@ -59,7 +62,7 @@ public final class CoreCommands {
         this.state = state;
     }
 
-    /** What a replica submits to tell its clock. */
+    /** The command by which a replica reports its clock (rule 12). */
     public static ByteString clockReading(long epochMicros) {
         return HostCommand.newBuilder()
                 .setClockReading(ClockReading.newBuilder().setEpochMicros(epochMicros))
@@ -80,7 +83,7 @@ public final class CoreCommands {
         return HostCommand.newBuilder().setStarted(nonce).build().toByteString();
     }
 
-    /** What a client submits when an unordered read has failed (rule 15). */
+    /** The command by which a client orders a read, after the unordered read has failed (rule 15). */
     public static ByteString read(int service, ByteString query) {
         return HostCommand.newBuilder()
                 .setRead(OrderedRead.newBuilder().setService(service).setQuery(query))
@@ -88,7 +91,7 @@ public final class CoreCommands {
                 .toByteString();
     }
 
-    /** What a voter submits to endorse the proposed configuration (rule 17). A consent has the bare statement. */
+    /** The command by which a voter endorses the proposed configuration (rule 17). A consent has the bare statement. */
     public static ByteString endorse(ByteString signature) {
         return HostCommand.newBuilder().setEndorse(signature).build().toByteString();
     }
@@ -129,7 +132,9 @@ public final class CoreCommands {
         return HostCommand.newBuilder().setTakeOver(executed).build().toByteString();
     }
 
-    /** Whether a replica's operation costs it no work. An accusation does, because the host verifies its signatures. */
+    /**
+     * Whether a replica's operation costs it no work. An accusation does, because the executor verifies its signatures.
+     */
     static boolean isUnmetered(RequestedOperation operation) {
         return isReplicaCommand(operation) && kindOf(operation) != HostCommand.CommandCase.ACCUSE;
     }
@@ -289,7 +294,10 @@ public final class CoreCommands {
         return Reply.done(result);
     }
 
-    /** As with clock readings, only the latest operation counts. So no leader can bring back what a replica has retracted. */
+    /**
+     * As with clock readings, only the latest operation counts. So no leader can bring back an announcement that a
+     * replica has retracted.
+     */
     private Reply announce(Ordered command, AnnouncementProto announcement) {
         if (state.configurations.chain().newest().replicaIdOf(command.client()) < 0) {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);
@@ -344,8 +352,8 @@ public final class CoreCommands {
     }
 
     /**
-     * A replica's latest reading is the one with the highest number, so that no leader can keep an old one for later; at most one counts in
-     * a batch (rule 12).
+     * A replica's latest reading is the one with the highest number, so no leader can keep an old one for later. At
+     * most one reading of a replica counts in a batch (rule 12).
      */
     private Reply readClock(Ordered command, long epochMicros) {
         Configuration current = state.configurations.at(command.sequence());

@@ -25,9 +25,14 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
-/** The host's own replicated state: agreed time, memberships, numbers of events, clients' windows. */
+/**
+ * The executor's own replicated state, such as agreed time, the memberships, the numbers of events and the client
+ * table.
+ */
 final class CoreState {
+    /** The name of its space. It is part of every state root and snapshot, so it cannot change. */
     static final String NAME = "host";
+
 
     /** A state holds these collections only once they are used, so an older state can still be restored. */
     private static final ImmutableSet<String> ADDED_LATER = ImmutableSet.<String>builder()
@@ -56,8 +61,8 @@ final class CoreState {
         space = new StateSpace(NAME, journal);
         time = space.cell("agreed-time", agreedTime(genesis), AgreedTime.none(genesis.size()));
         this.rules = rules;
-        int seats = genesis.size().n() + genesis.standbys().size();
-        memberships = space.cell("memberships", Memberships.codec(seats), Memberships.first(seats));
+        int replicaCount = genesis.size().n() + genesis.standbys().size();
+        memberships = space.cell("memberships", Memberships.codec(replicaCount), Memberships.first(replicaCount));
         events = new EventNumbers(space);
         clients = space.add("clients", new ClientTable(genesis.replicas(), rules));
         // Nothing changes in a group without an authority, so its state leaves these collections out.
@@ -74,8 +79,8 @@ final class CoreState {
     }
 
     /**
-     * Takes over what outlives a group: its time, the numbers of its events, its client policy and its services' versions.
-     * The replicas, their announcements and the clients' results stay behind.
+     * Takes over the state that outlives a group: its time, the numbers of its events, its client policy and its
+     * services' versions. The replicas, their announcements and the clients' results stay behind.
      *
      * @param lastOperation no client of the old group has used a higher number, so none up to it is ever executed here
      */
@@ -116,7 +121,7 @@ final class CoreState {
             time.set(time.get().reconfigured(configurations.at(sequence - 1), current));
             space.journal().commit();
         }
-        clients.keepPlacesOf(key -> current.replicaIdOf(key) >= 0);
+        clients.neverEvict(key -> current.replicaIdOf(key) >= 0);
         clients.beginBatch(sequence);
     }
 
@@ -124,12 +129,12 @@ final class CoreState {
         Configuration newest = configurations.chain().newest();
         List<ClientId> convicted = convictions.convictedMembers();
         List<FaultRecord.Entry> replicas = newest.members().entrySet().stream()
-                .map(replicaId -> new FaultRecord.Entry(
-                        replicaId.getKey(),
-                        replicaId.getValue().key(),
-                        role(replicaId.getValue()),
-                        convicted.contains(replicaId.getValue().key()),
-                        memberships.get().last().skipped().contains(replicaId.getKey())))
+                .map(member -> new FaultRecord.Entry(
+                        member.getKey(),
+                        member.getValue().key(),
+                        role(member.getValue()),
+                        convicted.contains(member.getValue().key()),
+                        memberships.get().last().skipped().contains(member.getKey())))
                 .toList();
         return new FaultRecord(replicas, convictions.list(), sanctions.replacementsLeft());
     }
@@ -150,20 +155,20 @@ final class CoreState {
                         .setNowMicros(time.nowMicros())
                         .build(),
                 state -> {
-                    int seats = state.getLatestMicrosCount();
+                    int replicaCount = state.getLatestMicrosCount();
                     checkArgument(
-                            seats == size.n() || !genesis.authorityKeys().isEmpty(),
+                            replicaCount == size.n() || !genesis.authorityKeys().isEmpty(),
                             "expected readings of %s replicas, got %s",
                             size.n(),
-                            seats);
+                            replicaCount);
                     return new AgreedTime(state.getLatestMicrosList(), state.getNowMicros());
                 });
     }
 
     /**
-     * Numbers the events of each topic, so that a subscriber notices if one is missing. When there are too many topics, half of them are
-     * forgotten, those first to which nothing was published for longest. A topic without a count goes on above all that were forgotten, and
-     * its first event says that none is missing before it.
+     * Numbers the events of each topic, so that a subscriber notices a gap. With too many topics, the half that was
+     * idle for longest is forgotten. A topic without a count continues above all forgotten numbers, and its first event
+     * is marked as the first.
      */
     static final class EventNumbers {
         static final int TOPICS_MAX = 1 << 16;

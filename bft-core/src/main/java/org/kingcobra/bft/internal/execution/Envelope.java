@@ -27,7 +27,7 @@ public record Envelope(
         long firstOperation,
         long floor,
         List<RequestedOperation> operations) {
-    /** What an envelope takes in memory beside its bytes and a copy of them, and what each operation adds, rounded up. */
+    /** The memory of an envelope's objects beside two copies of its bytes, and that of each operation's, rounded up. */
     private static final int ENVELOPE_OBJECT_BYTES = 512;
 
     private static final int OPERATION_OBJECT_BYTES = 64;
@@ -46,19 +46,19 @@ public record Envelope(
         return firstOperation + operations.size();
     }
 
-    /** Whether a client can have come as far as its last operation when the batch of this sequence is executed. */
+    /** Whether its operation numbers are possible in the batch of this sequence (rule 16). */
     boolean isPossibleAt(long sequence) {
         return end() - 1 <= Limits.operationMax(sequence);
     }
 
-    /** What it takes in memory: for bounds of what is kept. */
+    /** The memory that the envelope takes, for the limits of caches and pools. */
     public int memoryBytes() {
         return ENVELOPE_OBJECT_BYTES + 2 * bytes.size() + OPERATION_OBJECT_BYTES * operations.size();
     }
 
     /**
-     * Distinguishes an operation from another one under the same number. Not a cryptographic hash: both are signed by one
-     * client, and one that makes two collide gets its own earlier reply.
+     * Distinguishes an operation from another one under the same number. It is not a cryptographic hash. One client
+     * signs both operations, so a collision only gives that client its own earlier reply.
      */
     long fingerprint(int index) {
         RequestedOperation operation = operations.get(index);
@@ -67,7 +67,7 @@ public record Envelope(
         return payloadHash * 31 + operation.service();
     }
 
-    /** Tells which envelope bytes are: {@link EnvelopeCheck}, or anything that gives the same answers, such as a memory of them. */
+    /** Decodes and checks envelopes: {@link EnvelopeCheck}, or anything with the same results, such as a cache. */
     @FunctionalInterface
     public interface EnvelopeReader {
         Decoded<Envelope> check(ByteString bytes);

@@ -52,7 +52,7 @@ public final class EnvelopeCheck implements EnvelopeReader {
         this.signatures = signatures;
     }
 
-    /** What a client signs. */
+    /** The digest that a client signs. */
     public static Digest signedDigest(ByteString body) {
         return Digest.hasher().addSized(DOMAIN).add(body).digest();
     }
@@ -107,7 +107,7 @@ public final class EnvelopeCheck implements EnvelopeReader {
                         Decoded::invalid);
     }
 
-    /** The envelope of bytes that are known to be one: no signature is checked. */
+    /** Parses an envelope that was verified earlier, without checking its signature. */
     Optional<Envelope> parse(ByteString bytes, Digest digest) {
         return form(bytes, digest).toOptional().map(Form::envelope);
     }
@@ -121,7 +121,7 @@ public final class EnvelopeCheck implements EnvelopeReader {
         return signatures.verify(form.envelope().client(), signed, form.signed().getSignature());
     }
 
-    /** What bytes are but for the signature, which may be anything. */
+    /** A well-formed envelope whose signature is not checked yet. */
     private record Form(SignedEnvelope signed, Envelope envelope) {}
 
     private Decoded<Form> form(ByteString bytes, Digest digest) {
@@ -131,7 +131,7 @@ public final class EnvelopeCheck implements EnvelopeReader {
         try {
             CodedInputStream input =
                     Wire.bounded(SignedEnvelope.getDefaultInstance(), bytes).newCodedInput();
-            input.enableAliasing(true); // what never changes need not be copied
+            input.enableAliasing(true); // The bytes are immutable, so they need no copy.
             SignedEnvelope signed = SignedEnvelope.parseFrom(input);
             if (!isOnlyEncoding(signed, bytes)) {
                 return Decoded.invalid("expected the only encoding of a SignedEnvelope");
@@ -148,8 +148,8 @@ public final class EnvelopeCheck implements EnvelopeReader {
     }
 
     /**
-     * Whether nothing is written at greater length than it needs, twice, or in another order: of two fields that are there once each, as
-     * short as can be, the first comes first.
+     * Whether the bytes are the canonical encoding: each of the two fields once, in its shortest form, with the body
+     * first.
      */
     private static boolean isOnlyEncoding(SignedEnvelope signed, ByteString bytes) {
         return signed.getUnknownFields().getSerializedSize() == 0
@@ -163,7 +163,7 @@ public final class EnvelopeCheck implements EnvelopeReader {
         return new Envelope(bytes, digest, sender, body.getFirstOperation(), body.getFloor(), operations(body));
     }
 
-    /** The first thing that is wrong with the form of the body, or nothing. */
+    /** The first defect of the body; empty if it is well-formed. */
     private String reasonAgainst(EnvelopeBody body) {
         int count = body.getOperationsCount();
         if (!body.getGroup().equals(group.bytes())) {

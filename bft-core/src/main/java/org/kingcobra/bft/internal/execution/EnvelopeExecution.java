@@ -9,12 +9,14 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 
 /**
- * The operations of one envelope, each executed once, in order (rule 16): below the floor, another operation under a used
- * number, the same one again, or a new one; none is beyond the window ({@link EnvelopeCheck}). From the first that is AHEAD
- * on, all are.
+ * Executes the operations of one envelope in order, each at most once (rule 16). An operation is below the floor,
+ * conflicts with another under its number, is a repeat, or is new. {@link EnvelopeCheck} has refused numbers beyond the
+ * window. After the first operation that is AHEAD, all others are AHEAD too.
  */
 final class EnvelopeExecution {
-    /** Of an operation that finds too little work left in this batch: neither executed nor remembered. */
+    /**
+     * The reply to an operation that exceeds the remaining work of this batch. It is neither executed nor remembered.
+     */
     static final Reply PUT_OFF = Reply.refused(CoreStatus.AHEAD);
 
     private final Envelope envelope;
@@ -38,15 +40,15 @@ final class EnvelopeExecution {
     }
 
     /**
-     * Executes the operations. Once the results fill the room, the rest is AHEAD.
+     * Executes the operations. Once the results reach their limit, the remaining operations are AHEAD.
      *
-     * @param hasRoom whether there is room after so many bytes of results
+     * @param hasCapacity whether the limit allows more after this many bytes of results
      */
-    List<Reply> replies(LongPredicate hasRoom) {
+    List<Reply> replies(LongPredicate hasCapacity) {
 
         boolean isCut = false;
         for (int i = 0; i < envelope.operations().size(); i++) {
-            Reply reply = !isCut && hasRoom.test(resultBytes) ? reply(i) : Reply.refused(CoreStatus.AHEAD);
+            Reply reply = !isCut && hasCapacity.test(resultBytes) ? reply(i) : Reply.refused(CoreStatus.AHEAD);
             isCut |= isPutOff(reply);
             resultBytes += reply.result().size();
             replies.add(reply);
@@ -91,7 +93,9 @@ final class EnvelopeExecution {
         return !reply.effective() && reply.equals(PUT_OFF);
     }
 
-    /** Whether one of them was not executed and is not remembered: it will be, once the change has taken effect. */
+    /**
+     * Whether an operation was deferred to a later batch, for lack of work or because a membership change is pending.
+     */
     boolean isPutOff() {
         return putOff;
     }

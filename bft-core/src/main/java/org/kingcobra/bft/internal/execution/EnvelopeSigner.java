@@ -33,7 +33,7 @@ public final class EnvelopeSigner {
         return sign(firstOperation, floor, operations, Optional.empty());
     }
 
-    /** As the other, and also signs how the envelope travels. */
+    /** Signs operations together with the envelope's routing. */
     public ByteString sign(
             long firstOperation, long floor, List<RequestedOperation> operations, Optional<Routing> routing) {
         EnvelopeBody.Builder body = EnvelopeBody.newBuilder()

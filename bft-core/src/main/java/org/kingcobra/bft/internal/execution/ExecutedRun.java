@@ -9,7 +9,10 @@ import org.kingcobra.bft.Reply;
 
 /** Operations with consecutive numbers that were executed for one envelope, each with its fingerprint and its reply. */
 final class ExecutedRun {
-    /** What a run, and each operation in it, takes beside its results; rounded up, and the same on every replica. */
+    /**
+     * The memory of a run, and of each operation in it, beside the results. It is rounded up, and equal on every
+     * replica.
+     */
     private static final int RUN_BYTES = 160;
 
     private static final int OPERATION_BYTES = 80;
@@ -23,7 +26,7 @@ final class ExecutedRun {
     private long resultBytes;
     private long sequence;
 
-    /** @param capacity operations that it will hold at most */
+    /** @param capacity the most operations that it will hold */
     ExecutedRun(long first, int capacity) {
         this.first = first;
         this.fingerprints = new long[capacity];
@@ -59,7 +62,7 @@ final class ExecutedRun {
         sequence = batch;
     }
 
-    /** Gives back the room that was not needed. */
+    /** Frees the unused capacity. */
     void trim() {
         if (count < fingerprints.length) {
             fingerprints = Arrays.copyOf(fingerprints, count);
@@ -97,7 +100,7 @@ final class ExecutedRun {
         return RUN_BYTES + (long) OPERATION_BYTES * count + resultBytes;
     }
 
-    /** Keeps that the operations were executed, and whether with effect. */
+    /** Drops the results, but remembers whether each operation took effect. */
     void forgetResults() {
         for (int i = 0; i < count; i++) {
             if (!replies[i].result().isEmpty()) {

@@ -9,12 +9,12 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What one batch came to.
+ * The outcome of one batch.
  *
- * @param chainHead digest over every batch so far and its replies
- * @param leaves encoded {@code Leaf} messages: one an envelope that was executed, then one an event
- * @param work the work for each envelope that was executed
- * @param failures what services threw, in this batch and in reads before it; to be logged
+ * @param chainHead the digest over all batches so far and their replies
+ * @param leaves one for each executed envelope, then one for each event
+ * @param work the work for each executed envelope
+ * @param failures the exceptions of services in this batch and in the reads before it, for the log
  */
 public record Execution(
         long sequence,
@@ -23,14 +23,14 @@ public record Execution(
         MerkleTree tree,
         List<EnvelopeWork> work,
         List<ServiceFailure> failures) {
-    /** One that has settled every envelope. */
+    /** An outcome without pending envelopes or failures. */
     public Execution(long sequence, Digest chainHead, List<Answer> leaves, MerkleTree tree) {
         this(sequence, chainHead, leaves, tree, List.of(), List.of());
     }
 
     /**
-     * The envelopes that stay pending although they were ordered: the batch had no room for all of their work or answers, or another
-     * change of the membership was pending.
+     * The envelopes that stay pending although they were ordered: the batch had no capacity for all of their work or
+     * answers, or another change of the membership was pending.
      */
     public List<Digest> waitingOn() {
         return work.stream()
@@ -46,7 +46,7 @@ public record Execution(
     }
 
     /**
-     * One leaf and whom it is for.
+     * One leaf and its recipient.
      *
      * @param client the instance that asked, or empty for an event
      * @param topic the event's topic, or empty for a reply

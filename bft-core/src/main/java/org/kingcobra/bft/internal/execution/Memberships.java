@@ -17,29 +17,28 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.state.Codec;
 
 /**
- * Who is a member, as replicated state: the membership before the last change, the one after it, and when each seat last began a
- * new incarnation.
+ * The memberships before and after the last change, as replicated state, and each replica's last REJOIN.
  *
- * @param before in charge of everything that {@code last} is not
- * @param last the newest; the same as {@code before} until there was a change
- * @param rejoinedAt by seat; 0 for never
+ * @param before decides the sequences before {@code last} begins
+ * @param last the newest membership. It equals {@code before} until the first change
+ * @param rejoinedAt the sequence of the last REJOIN, by replica id; 0 for none
  */
 public record Memberships(MembershipChange before, MembershipChange last, List<Long> rejoinedAt) {
     public Memberships {
         rejoinedAt = ImmutableList.copyOf(rejoinedAt);
     }
 
-    static Memberships first(int seats) {
-        MembershipChange first = MembershipChange.first(seats);
-        return new Memberships(first, first, Collections.nCopies(seats, 0L));
+    static Memberships first(int replicaCount) {
+        MembershipChange first = MembershipChange.first(replicaCount);
+        return new Memberships(first, first, Collections.nCopies(replicaCount, 0L));
     }
 
-    /** The one that decides a sequence, as far as is known. */
+    /** The membership that decides a sequence, as far as it is known. */
     MembershipChange at(long sequence) {
         return sequence >= last.firstSequence() ? last : before;
     }
 
-    /** Why a seat may not rejoin with this nonce at this sequence, in descending precedence. */
+    /** The reason why a replica may not rejoin with this nonce at this sequence; empty if it may. */
     Optional<CoreStatus> refusal(int replicaId, ByteString nonce, long sequence, long rejoinSequences) {
         if (last.nonces().get(replicaId).equals(nonce)) {
             return Optional.of(CoreStatus.REJOINED_ALREADY);
@@ -52,14 +51,14 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
         return isPending ? Optional.of(CoreStatus.CHANGE_PENDING) : Optional.empty();
     }
 
-    /** The seat's new incarnation votes from one window later. */
+    /** The replica's new incarnation votes from one window later. */
     Memberships rejoined(int replicaId, ByteString nonce, long sequence, ExecutionLimits rules) {
         List<Long> times = new ArrayList<>(rejoinedAt);
         times.set(replicaId, sequence);
         return new Memberships(last, last.with(replicaId, nonce, begin(sequence, rules)), times);
     }
 
-    /** The next configuration begins one window later. A seat with a new key is vacant until its holder joins. */
+    /** The next configuration begins one window later. An id with a new key is vacant until that replica joins. */
     Memberships reconfigured(Configuration from, Configuration to, long sequence, ExecutionLimits rules) {
         List<ByteString> nonces = new ArrayList<>();
         List<Long> times = new ArrayList<>();
@@ -83,11 +82,11 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
     }
 
     /** From one window later, these voters do not lead. */
-    Memberships skipping(List<Integer> seats, long sequence, ExecutionLimits rules) {
+    Memberships skipping(List<Integer> skipped, long sequence, ExecutionLimits rules) {
         return new Memberships(
                 last,
                 new MembershipChange(
-                        Math.addExact(last.id(), 1), begin(sequence, rules), last.nonces(), last.configuredAt(), seats),
+                        Math.addExact(last.id(), 1), begin(sequence, rules), last.nonces(), last.configuredAt(), skipped),
                 rejoinedAt);
     }
 
@@ -95,8 +94,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
         return Math.addExact(sequence, rules.window());
     }
 
-    /** @param seats of the genesis */
-    static Codec<Memberships> codec(int seats) {
+    /** @param replicaCount the number of replicas and standbys in the genesis */
+    static Codec<Memberships> codec(int replicaCount) {
         return Codec.message(
                 MembershipsState.parser(),
                 state -> MembershipsState.newBuilder()
@@ -105,8 +104,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
                         .addAllRejoinedAt(state.rejoinedAt)
                         .build(),
                 state -> new Memberships(
-                        decode(state.getBefore(), seats),
-                        decode(state.getLast(), seats),
+                        decode(state.getBefore(), replicaCount),
+                        decode(state.getLast(), replicaCount),
                         sized(state.getRejoinedAtList(), state.getLast().getNoncesCount())));
     }
 
@@ -120,8 +119,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
                 .build();
     }
 
-    private static MembershipChange decode(MembershipProto membership, int seats) {
-        int expected = membership.getConfiguredAt() == 0 ? seats : Math.max(seats, membership.getNoncesCount());
+    private static MembershipChange decode(MembershipProto membership, int replicaCount) {
+        int expected = membership.getConfiguredAt() == 0 ? replicaCount : Math.max(replicaCount, membership.getNoncesCount());
         return new MembershipChange(
                 membership.getId(),
                 membership.getFirstSequence(),
@@ -130,8 +129,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
                 membership.getSkippedList());
     }
 
-    private static <T> List<T> sized(List<T> list, int seats) {
-        checkArgument(list.size() == seats, "expected one for each of %s seats, got %s", seats, list.size());
+    private static <T> List<T> sized(List<T> list, int replicaCount) {
+        checkArgument(list.size() == replicaCount, "expected one for each of %s replicas, got %s", replicaCount, list.size());
         return list;
     }
 
@@ -139,8 +138,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
      * A membership and when it begins (rules 11 and 17).
      *
      * @param id names its configuration, and counts the memberships of a group from 0
-     * @param firstSequence the first that it decides
-     * @param nonces of each seat the incarnation that is a member; empty for the first incarnation
+     * @param firstSequence the first sequence that it decides
+     * @param nonces the incarnation of each replica, by id; empty for the first incarnation
      * @param configuredAt the first sequence of its configuration; 0 for the genesis
      * @param skipped the voters that do not lead (rule 21)
      */
@@ -153,11 +152,11 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
             skipped = ImmutableList.copyOf(skipped);
         }
 
-        static MembershipChange first(int seats) {
-            return new MembershipChange(0, 1, Collections.nCopies(seats, ByteString.EMPTY), 0, List.of());
+        static MembershipChange first(int replicaCount) {
+            return new MembershipChange(0, 1, Collections.nCopies(replicaCount, ByteString.EMPTY), 0, List.of());
         }
 
-        /** Whether the seat's holder has not joined yet. */
+        /** Whether the replica with this id has not joined yet. */
         boolean isVacant(int replicaId) {
             return nonces.get(replicaId).equals(Roster.VACANT.bytes());
         }

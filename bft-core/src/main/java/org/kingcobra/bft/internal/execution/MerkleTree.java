@@ -62,7 +62,7 @@ public final class MerkleTree {
         return path;
     }
 
-    /** The root that a leaf and its path lead to; empty where the path does not fit a tree of so many leaves. */
+    /** The root that a leaf and its path lead to; empty if the path does not fit a tree of {@code leafCount} leaves. */
     public static Optional<Digest> rootOf(ByteString leaf, int leafIndex, int leafCount, List<Digest> path) {
         if (leafIndex < 0 || leafIndex >= leafCount) {
             return Optional.empty();

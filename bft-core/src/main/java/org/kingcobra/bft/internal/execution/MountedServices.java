@@ -41,7 +41,7 @@ final class MountedServices {
     private record Mounted(ServiceRange range, StateSpace space, Service service) {}
 
     /**
-     * Where an operation goes.
+     * The destination of an operation.
      *
      * @param request present if it goes to a {@link Dispatcher} by name
      * @param refusal present if no service in force takes it
@@ -178,7 +178,7 @@ final class MountedServices {
         return service instanceof Dispatcher dispatcher ? dispatcher.implementation() : service;
     }
 
-    /** All that this replica's code can run, by ascending tag. */
+    /** The services and versions that this replica's code can run, by ascending tag. */
     List<ServiceRange> ranges() {
         return ranges;
     }
@@ -253,7 +253,7 @@ final class MountedServices {
                 .orElseThrow(() -> new IllegalStateException("no " + type.getSimpleName() + " is mounted"));
     }
 
-    /** How many are in force. */
+    /** The number of services in force. */
     int count() {
         return mounted.size();
     }
@@ -270,12 +270,12 @@ final class MountedServices {
         return mounted.get(position).space.name();
     }
 
-    /** Whether all that the service changes can be taken back. */
+    /** Whether all changes of the service can be undone. */
     boolean isJournaled(int position) {
         return mounted.get(position).space.isJournaled();
     }
 
-    /** Where the service with this tag stands, if one does. */
+    /** The position of the service with this tag; empty if it is not in force. */
     OptionalInt position(int tag) {
         for (int i = 0; i < mounted.size(); i++) {
             if (mounted.get(i).range.tag() == tag) {
@@ -295,7 +295,7 @@ final class MountedServices {
         return OptionalInt.empty();
     }
 
-    /** The first service below a position that knows what clients have at stake. */
+    /** The first service below a position that knows the stakes of clients. */
     Optional<StakeRegistry> stakesBelow(int position) {
         for (int i = 0; i < position; i++) {
             if (implementationOf(at(i)) instanceof StakeRegistry registry) {

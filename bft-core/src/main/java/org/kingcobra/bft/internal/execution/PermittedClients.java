@@ -20,7 +20,7 @@ import org.kingcobra.bft.state.StateSpace;
 
 /** The {@link ClientPolicy} and its list, as replicated state. */
 final class PermittedClients {
-    /** Keys on the list at one time. A revoked key leaves nothing. */
+    /** The most keys on the list. A revoked key leaves no entry. */
     static final int LISTED_MAX = 1 << 20;
 
     private static final long DEPOSIT_STEPS_MAX = 1 << 10;
@@ -29,7 +29,7 @@ final class PermittedClients {
     private final Journal journal;
     private final ReplicatedCell<ClientPolicy> policy;
 
-    /** With the sequence of each permit. */
+    /** The sequence of each key's permit. */
     private final ReplicatedMap<ClientId, Long> listed;
 
     PermittedClients(StateSpace space, Configurations configurations) {
@@ -45,7 +45,7 @@ final class PermittedClients {
         old.listed.view().forEach(listed::put);
     }
 
-    /** To be asked between commands, because it restarts the work meter. */
+    /** Call this between commands only, because it restarts the work meter. */
     boolean permits(ClientId client, MountedServices services, ServiceFailure.Log failures) {
         return !policy.get().restricted()
                 || listed.contains(client)
@@ -60,7 +60,7 @@ final class PermittedClients {
         return policy.get().registrar().equals(Optional.of(client));
     }
 
-    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     private boolean hasDeposit(ClientId client, MountedServices services, ServiceFailure.Log failures) {
         OptionalInt position = services.position(policy.get().depositService());
         int mark = journal.mark();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.OperationResult;
 
-/** Answers to fast reads as bytes; equal answers give equal bytes. */
+/** Encodes the answers to unordered reads. Equal answers give equal bytes. */
 public final class ReadResults {
     private ReadResults() {}
 

@@ -19,10 +19,10 @@ import org.kingcobra.bft.state.StateSpace;
  * continues the other, regardless of the services' results. PostgreSQL's timelines serve the same purpose.
  */
 final class ReplicaStarts {
-    /** Its name in the host's space. */
+    /** The collection's name in the {@link CoreState}. */
     static final String COLLECTION = "starts";
 
-    /** Of each replica. So a faulty one displaces only its own. */
+    /** The limit is for each replica, so a faulty one displaces only its own starts. */
     static final int STARTS_KEPT = 32;
 
     private record Start(long sequence, long nonce) {}

@@ -30,7 +30,9 @@ final class Sanctions {
     static final ImmutableSet<String> COLLECTIONS =
             ImmutableSet.of("sanctioned", "sanction-confirmations", "replacements-resumed");
 
-    /** A standby has caught up if the group is at most so many batches ahead when it executes the standby's command. */
+    /**
+     * A standby has caught up if the group is at most this many batches ahead when it executes the standby's command.
+     */
     static final int STANDBY_LAG_BATCHES_MAX = 1_024;
 
     private static final long PAUSED = -1;
@@ -77,7 +79,7 @@ final class Sanctions {
         return !confirmations.getOrDefault(voter, inForce.get()).equals(keys) && isVoter(voter);
     }
 
-    /** On a voter's list: keep it in place of its earlier one. On the Q-th equal list: put it in force. */
+    /** On a voter's list: replace its earlier one. On the Q-th equal list: put it in force. */
     Reply confirm(ClientId voter, ByteString list) {
         if (!isVoter(voter)) {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);

@@ -7,19 +7,19 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 
 /**
- * A service threw an exception: a bug in it that every replica meets alike. For the log only: no text of an exception is part of the
- * state, since two versions of a library word it differently.
+ * An exception of a service, which is a bug that all replicas meet alike. It is for the log only. No text of an
+ * exception enters the state, because two versions of a library may word it differently.
  *
  * @param service the name of its mount
- * @param during what it was doing
+ * @param during the operation, timer or read that failed
  */
 public record ServiceFailure(String service, String during, Throwable thrown) {
     private static final String ERROR_NAME = Error.class.getName();
 
     /**
-     * What a client is told of a command at which a service threw: the name of the exception's class, and whether anything that the
-     * command did stands. All errors have one name. Where the static initializer of a class fails, the first replica in a Java machine
-     * gets the error itself or an {@link ExceptionInInitializerError}, and all others get a {@link NoClassDefFoundError}.
+     * The reply to a command in which a service threw: the name of the exception's class, and whether changes remain.
+     * All errors have one name. If the static initializer of a class fails, the first replica in a JVM gets the error
+     * itself or an {@link ExceptionInInitializerError}, and all others get a {@link NoClassDefFoundError}.
      */
     public static Reply reply(Throwable thrown, boolean isUndone) {
         String name = thrown instanceof Error ? ERROR_NAME : thrown.getClass().getName();
@@ -32,7 +32,10 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
         return reply.is(CoreStatus.SERVICE_FAILED) && reply.text().equals(ERROR_NAME);
     }
 
-    /** Failures since they were last taken; the first ones, since a service that fails once fails often. */
+    /**
+     * The failures since they were last taken. Only the first few are kept, because a service that fails once usually
+     * fails often.
+     */
     static final class Log {
         private static final int KEPT_MAX = 16;
 

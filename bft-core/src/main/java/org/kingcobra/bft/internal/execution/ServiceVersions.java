@@ -27,7 +27,7 @@ import org.kingcobra.bft.state.StateSpace;
  * here looks at this replica's own mounts, so replicas of different releases switch at the same sequence.
  */
 final class ServiceVersions {
-    /** The host's collections that belong to this class. Both are left out of a state until they are used. */
+    /** The collections of this class. Both are left out of a state until they are used. */
     static final Set<String> COLLECTIONS = ImmutableSortedSet.of("services", "announcements");
 
     /** The largest announcement. It bounds the state that a faulty replica can add. Two fit into a replica's envelope. */
@@ -86,7 +86,7 @@ final class ServiceVersions {
 
     private final Configurations configurations;
     private final ReplicatedCell<Table> table;
-    /** The latest one of each key that has a seat. */
+    /** The latest announcement of each member. */
     private final ReplicatedMap<ClientId, List<ServiceRange>> announcements;
 
     private boolean hasNewAnnouncement;
@@ -113,7 +113,7 @@ final class ServiceVersions {
         return services.equals(announcements.view().get(replica));
     }
 
-    /** On a replica's announcement: it takes the place of that replica's last one, even if it names older versions. */
+    /** On a replica's announcement: it replaces that replica's last one, even if it names older versions. */
     Reply announce(ClientId replica, AnnouncementProto announcement) {
         if (announcement.getSerializedSize() > ANNOUNCEMENT_BYTES_MAX) {
             return Reply.malformed("expected an announcement of at most " + ANNOUNCEMENT_BYTES_MAX + " bytes");
@@ -254,7 +254,7 @@ final class ServiceVersions {
         return announced(configuration, wanted.tag()).filter(service -> service.covers(wanted));
     }
 
-    /** How one of this replica's own services stands after a sequence, under a table that is in force here. */
+    /** The status of one of this replica's services after a sequence, under the table that is in force here. */
     ServiceStatus status(ServiceRange own, Table inForce, long sequence) {
         int version = inForce.version(own.tag());
         ServiceRange wanted = wanted(own, own.newest());

@@ -17,11 +17,11 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * How a replica signs all answers of a batch at once, and how anybody checks one of them offline, for ever: that makes every
- * reply evidence. The signature is that of a {@link CoseReceipt}, so any reply converts to one without its signer's help.
+ * Signs all answers of a batch at once, and checks any one of them offline. So every reply is evidence. The signature
+ * is that of a {@link CoseReceipt}, so any reply converts to a receipt without its signer's help.
  */
 public final class SignedReplies {
-    /** The sequence of what a replica recalls. */
+    /** The sequence of an answer from memory, which belongs to no batch. */
     public static final long NO_BATCH = 0;
 
     private SignedReplies() {}
@@ -29,17 +29,17 @@ public final class SignedReplies {
     /**
      * A reply whose signature was checked.
      *
-     * @param replica who signed it
+     * @param replica the signer's id
      * @param leaf an encoded {@code Leaf}
      */
     public record Verified(int replica, long sequence, Digest chainHead, ByteString leaf) {}
 
-    /** What a replica says about one batch, not yet signed. */
+    /** A replica's statement about one batch, not yet signed. */
     public static ByteString attestation(Genesis genesis, int replica, Execution execution) {
         return attestation(genesis, genesis.groupId(), replica, execution);
     }
 
-    /** As the other, in any history of the group. */
+    /** The same statement for any history of the group. */
     public static ByteString attestation(Genesis genesis, Digest history, int replica, Execution execution) {
         return Attestation.newBuilder()
                 .setHistory(history.equals(genesis.groupId()) ? ByteString.EMPTY : history.bytes())
@@ -75,8 +75,8 @@ public final class SignedReplies {
     }
 
     /**
-     * What a replica remembers of an envelope that leaves nothing to execute, and so is in no further batch. It helps to answer a
-     * client that has missed the first answers; it is evidence of nothing, since a memory depends on when it is asked.
+     * The remembered answer to a spent envelope, which no further batch will hold. It serves a client that has missed
+     * the first answers. It is no evidence, because the memory of a replica changes over time.
      */
     public static SignedReply recalled(Genesis genesis, int replica, Identity identity, ByteString leaf) {
         Attestation.Builder memory = Attestation.newBuilder()
@@ -101,22 +101,22 @@ public final class SignedReplies {
                 .build();
     }
 
-    /** Checks an answer of a batch against the group's keys: evidence. Total: a verified reply, or why it is none. */
+    /** Checks an answer of a batch against the group's keys. Any bytes yield a verified reply or a reason. */
     public static Decoded<Verified> verify(SignedReply reply, Genesis genesis, SignatureCheck scheme) {
         return verifyAnswer(reply, genesis, scheme)
                 .match(
-                        told -> told.sequence() == NO_BATCH
+                        verified -> verified.sequence() == NO_BATCH
                                 ? Decoded.invalid("expected an answer of a batch, got one from memory")
-                                : Decoded.valid(told),
+                                : Decoded.valid(verified),
                         Decoded::invalid);
     }
 
-    /** As {@link #verify}; takes {@link #recalled} answers as well. */
+    /** As {@link #verify}, but accepts {@link #recalled} answers as well. */
     public static Decoded<Verified> verifyAnswer(SignedReply reply, Genesis genesis, SignatureCheck scheme) {
         return verifyAnswer(reply, genesis.groupId(), Configuration.first(genesis.replicas()), scheme);
     }
 
-    /** As the other, against the keys of one configuration. */
+    /** Checks an answer, also a recalled one, against the keys of one configuration. */
     public static Decoded<Verified> verifyAnswer(
             SignedReply reply, Digest group, Configuration keys, SignatureCheck scheme) {
         Attestation attestation;
@@ -158,7 +158,7 @@ public final class SignedReplies {
                     ? Optional.of(replica)
                     : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
-            return Optional.empty(); // it names no replica
+            return Optional.empty(); // The reply names no replica.
         }
     }
 
@@ -184,7 +184,9 @@ public final class SignedReplies {
                 .build();
     }
 
-    /** Whether an answer speaks of a batch that there may be, or from memory; a correct replica's always does. */
+    /**
+     * Whether an answer names a possible batch, or is from memory. That holds for every answer of a correct replica.
+     */
     public static boolean isOfAPossibleBatch(SignedReply reply) {
         try {
             return isPossible(attestationOf(reply));

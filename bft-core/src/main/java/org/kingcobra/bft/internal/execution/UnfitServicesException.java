@@ -12,7 +12,7 @@ public final class UnfitServicesException extends RuntimeException {
         this.lacksVersion = lacksVersion;
     }
 
-    /** Whether the mounts say so themselves. Otherwise their code has changed without a new version. */
+    /** Whether the mounts lack the version.  Otherwise their code has changed without a new version. */
     public boolean lacksVersion() {
         return lacksVersion;
     }

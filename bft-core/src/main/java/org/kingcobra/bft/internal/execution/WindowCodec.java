@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 
-/** A client's window as bytes; equal windows give equal bytes. */
+/** Encodes client windows and replies. Equal windows give equal bytes. */
 final class WindowCodec {
     private static final OperationResult DONE =
             OperationResult.newBuilder().setEffective(true).build();
@@ -29,7 +29,7 @@ final class WindowCodec {
         return encode(window, 0);
     }
 
-    /** @param forgottenAt the sequence at which the client lost its place; 0 if it has it */
+    /** @param forgottenAt the sequence at which the window was evicted; 0 if it is in the table */
     static ByteString encode(ClientWindow window, long forgottenAt) {
         ClientWindowState.Builder state = ClientWindowState.newBuilder()
                 .setClient(window.owner().client().key())
@@ -93,9 +93,9 @@ final class WindowCodec {
     }
 
     /**
-     * A window as it was encoded.
+     * A decoded window.
      *
-     * @param forgottenAt the sequence at which the client lost its place; 0 if it has it
+     * @param forgottenAt the sequence at which the window was evicted; 0 if it is in the table
      */
     record Stored(ClientWindow window, long forgottenAt) {}
 

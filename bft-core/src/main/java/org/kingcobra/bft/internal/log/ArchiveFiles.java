@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.ArchiveStore;
 
-/** An archive on a replica's storage. A file that finds no room stays in memory until there is some. */
+/** An archive on a replica's storage. While the disk is full, new files stay in memory. */
 final class ArchiveFiles implements ArchiveStore {
     private final Storage storage;
     private final TreeMap<Digest, ByteString> unwritten = new TreeMap<>();

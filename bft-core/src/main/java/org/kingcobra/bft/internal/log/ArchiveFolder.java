@@ -21,7 +21,7 @@ final class ArchiveFolder {
     /** Files that wait for the writing thread. */
     private final Map<String, ByteString> queued = new ConcurrentSkipListMap<>();
 
-    /** The file that was read last. It is no channel, which an interrupt would close. */
+    /** The file that was read last. It is not a channel, because an interrupt would close one. */
     private @Nullable RandomAccessFile open;
 
     private String openName = "";
@@ -52,7 +52,7 @@ final class ArchiveFolder {
         folder.writeWhole(new ReplicaFolder.GrowingFile(partial, 0), bytes);
         Files.move(partial, subfolder(file).resolve(file), StandardCopyOption.ATOMIC_MOVE);
         ReplicaFolder.syncNames(subfolder(file));
-        closeOpenFile(); // it may be the one that was replaced
+        closeOpenFile(); // The open file may be the one that was replaced.
         queued.remove(file);
     }
 
@@ -89,7 +89,7 @@ final class ArchiveFolder {
         return open;
     }
 
-    /** Renames it, because most of its bytes may still be good. */
+    /** Renames a damaged file instead of deleting it, because most of its bytes may still be good. */
     synchronized void quarantine(String file) {
         Path damaged = subfolder(file).resolve(file);
         try {

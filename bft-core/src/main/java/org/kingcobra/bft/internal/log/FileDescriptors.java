@@ -11,7 +11,10 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file descriptors of this process. A shortage passes and loses nothing, so it is no failure of a device. */
+/**
+ * The file descriptors of this process. A shortage is temporary and loses no data, so it does not count as a device
+ * failure.
+ */
 public final class FileDescriptors {
     private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
     private static final Duration RETRY = Duration.ofMillis(50);
@@ -36,7 +39,9 @@ public final class FileDescriptors {
 
     private FileDescriptors() {}
 
-    /** How many more the process may open; {@link Long#MAX_VALUE} where the platform does not say. */
+    /**
+     * The number of files that the process may still open; {@link Long#MAX_VALUE} if the platform does not report it.
+     */
     public static long free() {
         boolean canAsk = ModuleLayer.boot().findModule("jdk.management").isPresent();
         return canAsk
@@ -64,7 +69,10 @@ public final class FileDescriptors {
         }
     }
 
-    /** Java reports the error number only as text, in the system's language. So a pipe, which needs no disk, decides a doubt. */
+    /**
+     * Java reports the error number only as text, in the system's language. In doubt this opens a pipe, which needs no
+     * disk.
+     */
     private static boolean isShortage(IOException failure) {
         if (failure instanceof NoSuchFileException) {
             return false;

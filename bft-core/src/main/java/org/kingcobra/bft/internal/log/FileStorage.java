@@ -21,23 +21,24 @@ import java.util.function.Consumer;
 import org.kingcobra.bft.internal.log.ReplicaFolder.GrowingFile;
 
 /**
- * A replica's files in a folder of its own, which is locked while this is open. {@link #append} and {@link #delete} only queue;
- * one thread writes, in order. {@link #sync} is a group commit: one sync of the device serves everything that was queued before.
+ * A replica's files in a folder of its own, which is locked while the storage is open. {@link #append} and
+ * {@link #delete} only queue their work, and one thread writes it in order. {@link #sync} is a group commit: one sync
+ * of the device covers everything that was queued before.
  *
- * <p>After the first error of the device nothing is written any more. Nobody can tell then what the disk holds, so the replica must
- * stop, and start again from what it finds.
+ * <p>After the first error of the device, nothing is written any more. The contents of the disk are then unknown, so
+ * the replica must stop, and recover from its files.
  */
 public final class FileStorage implements Storage, AutoCloseable {
-    /** What is queued is written when somebody waits for it, or when it has grown to this. */
+    /** The queue is written when a caller waits for it, or when it reaches this size. */
     private static final int WRITE_BYTES = 1 << 20;
 
     /** When more is queued, {@link #append} waits for the disk. */
     private static final long QUEUE_BYTES_MAX = 64L << 20;
 
-    /** Zeros are written ahead only where there is room for so many times as much. */
-    private static final int PLENTY = 64;
+    /** A file is preallocated only if the free space is this many times as large as the extension. */
+    private static final int PREALLOCATION_MARGIN = 64;
 
-    /** Room for two folders and the note beside files that are set aside. */
+    /** The space for two folders and the note that accompany files that are set aside. */
     private static final int NOTE_BYTES = 16 << 10;
 
     private final ReplicaFolder folder;
@@ -53,13 +54,13 @@ public final class FileStorage implements Storage, AutoCloseable {
     private List<Task> queue = new ArrayList<>();
     private List<Waiting> syncs = new ArrayList<>();
     private long queuedBytes;
-    private long roomBytes;
+    private long freeBytes;
     private boolean isShort;
     private boolean isWriting;
     private boolean isClosing;
     private Optional<Throwable> failure = Optional.empty();
 
-    /** A file, and where it ends with all that is queued for it. */
+    /** A file, and its length including the queued bytes. */
     private static final class Content {
         private final GrowingFile file;
         private long end;
@@ -89,7 +90,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     }
 
     /**
-     * Opens a replica's folder, which is made if there is none, with as much room as the disk has.
+     * Opens a replica's folder, and creates it if it is missing. The files may fill the disk.
      *
      * @throws IOException if the device fails, or another replica, in this or another process, uses the folder
      */
@@ -98,12 +99,12 @@ public final class FileStorage implements Storage, AutoCloseable {
     }
 
     /**
-     * As {@link #open(Path)}, with less room.
+     * As {@link #open(Path)}, with a limit on the space.
      *
-     * @param bytesMax of all files together, without the archive; for what goes beyond there is no space
+     * @param bytesMax the most bytes of all files together, without the archive. Writes beyond it find no space
      */
     public static FileStorage open(Path folder, long bytesMax) throws IOException {
-        checkArgument(bytesMax > 0, "expected room for at least 1 byte, got %s", bytesMax);
+        checkArgument(bytesMax > 0, "expected a limit of at least 1 byte, got %s", bytesMax);
         ReplicaFolder opened = ReplicaFolder.open(folder);
         try {
             FileStorage storage = new FileStorage(folder, opened, bytesMax);
@@ -115,7 +116,7 @@ public final class FileStorage implements Storage, AutoCloseable {
         }
     }
 
-    /** Queues. Waits only where the disk is 64 MiB behind. */
+    /** Queues the bytes. It blocks only if 64 MiB are queued already. */
     @Override
     public Outcome append(String file, ByteString bytes) {
         return append(file, bytes, false);
@@ -129,13 +130,13 @@ public final class FileStorage implements Storage, AutoCloseable {
     private Outcome append(String file, ByteString bytes, boolean isHint) {
         lock.lock();
         try {
-            if (!awaitRoomInQueue()) {
+            if (!awaitQueueCapacity()) {
                 return Outcome.FAILED;
             }
             Optional<Content> known = Optional.ofNullable(files.get(file));
             Content content = known.orElseGet(() -> new Content(folder.file(file)));
             long end = content.end + bytes.size();
-            if (!takeRoom(end - Math.max(content.end, content.file.allocated()))) {
+            if (!reserveSpace(end - Math.max(content.end, content.file.allocated()))) {
                 return Outcome.NO_SPACE;
             }
             content.end = end;
@@ -146,7 +147,7 @@ public final class FileStorage implements Storage, AutoCloseable {
         }
     }
 
-    private boolean awaitRoomInQueue() {
+    private boolean awaitQueueCapacity() {
         while (queuedBytes > QUEUE_BYTES_MAX && takesMore()) {
             hasWritten.awaitUninterruptibly();
         }
@@ -166,10 +167,10 @@ public final class FileStorage implements Storage, AutoCloseable {
     public Outcome archive(String file, ByteString bytes) {
         lock.lock();
         try {
-            if (!awaitRoomInQueue()) {
+            if (!awaitQueueCapacity()) {
                 return Outcome.FAILED;
             }
-            if (!takeRoom(bytes.size())) {
+            if (!reserveSpace(bytes.size())) {
                 return Outcome.NO_SPACE;
             }
             archive.queue(file, bytes);
@@ -198,7 +199,7 @@ public final class FileStorage implements Storage, AutoCloseable {
             if (!takesMore()) {
                 return Outcome.FAILED;
             }
-            if (look() < NOTE_BYTES) {
+            if (measureFreeBytes() < NOTE_BYTES) {
                 return Outcome.NO_SPACE;
             }
             Path target = setAside.begin(reason, lastSequence);
@@ -238,20 +239,20 @@ public final class FileStorage implements Storage, AutoCloseable {
         return failure.isEmpty() && !isClosing;
     }
 
-    /** For bytes that no file has allocated yet. */
-    private boolean takeRoom(long bytes) {
+    /** Reserves space for bytes that no file has allocated yet. */
+    private boolean reserveSpace(long bytes) {
         if (bytes <= 0) {
             return true;
         }
-        roomBytes = bytes <= roomBytes ? roomBytes : look();
-        boolean hasRoom = bytes <= roomBytes;
-        roomBytes -= hasRoom ? bytes : 0;
-        isShort |= !hasRoom;
-        return hasRoom;
+        freeBytes = bytes <= freeBytes ? freeBytes : measureFreeBytes();
+        boolean hasSpace = bytes <= freeBytes;
+        freeBytes -= hasSpace ? bytes : 0;
+        isShort |= !hasSpace;
+        return hasSpace;
     }
 
-    /** How much is free, without what is queued: the device does not know of that yet. */
-    private long look() {
+    /** The free space, less the queued bytes that the device does not know of yet. */
+    private long measureFreeBytes() {
         long held = 0;
         long unseen = archive.queuedBytes();
         for (Content content : files.values()) {
@@ -261,7 +262,7 @@ public final class FileStorage implements Storage, AutoCloseable {
         try {
             return Math.min(bytesMax - held, folder.freeBytes() - unseen);
         } catch (IOException e) {
-            return 0; // a device that cannot tell is not to be relied on
+            return 0; // A device that cannot report its space counts as full.
         }
     }
 
@@ -288,7 +289,8 @@ public final class FileStorage implements Storage, AutoCloseable {
     /**
      * Waits until everything queued is written.
      *
-     * @throws java.io.UncheckedIOException if the device does not give the file: it may be whole, so it is not taken for lost
+     * @throws java.io.UncheckedIOException if the device cannot read the file. The file may be intact, so it does not
+     *     count as lost
      */
     @Override
     public ByteString read(String file) {
@@ -303,10 +305,10 @@ public final class FileStorage implements Storage, AutoCloseable {
     }
 
     /**
-     * Asks for everything that was appended and deleted so far to be on disk. One of the two is called, once, by the thread that
-     * writes: it must neither block nor throw. Neither is called after {@link #close}.
+     * Requests a sync of all appends and deletions so far. The writing thread calls one of the two callbacks once, so
+     * they must neither block nor throw. Neither is called after {@link #close}.
      *
-     * @param failed the device has failed, now or before: the replica must stop
+     * @param failed is called if the device has failed, now or earlier. The replica must then stop
      */
     public void sync(Runnable synced, Consumer<Throwable> failed) {
         lock.lock();
@@ -318,7 +320,7 @@ public final class FileStorage implements Storage, AutoCloseable {
         }
     }
 
-    /** Writes and syncs what is queued, and gives the folder free. */
+    /** Writes and syncs the queue, and unlocks the folder. */
     @Override
     public void close() {
         lock.lock();
@@ -350,7 +352,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     private Work take() {
         lock.lock();
         try {
-            // others wait for this thread where they read, or have queued too much
+            // Other threads wait for this one when they read, or have queued too much.
             while (syncs.isEmpty()
                     && queuedBytes < WRITE_BYTES
                     && !lock.hasWaiters(hasWritten)
@@ -375,7 +377,7 @@ public final class FileStorage implements Storage, AutoCloseable {
         try {
             failure = failed;
             isWriting = false;
-            roomBytes = 0; // others write to the device, too: look again
+            freeBytes = 0; // Other programs write to the device too, so the free space is measured again.
             hasWritten.signalAll();
         } finally {
             lock.unlock();
@@ -383,11 +385,11 @@ public final class FileStorage implements Storage, AutoCloseable {
     }
 
     /** Any error is reported to the waiting callers as a failure of the device. */
-    @SuppressWarnings("IllegalCatch") // the bottom of a thread: it is told, and nothing is written any more
+    @SuppressWarnings("IllegalCatch") // This is the bottom of a thread. The failure is reported, and nothing is written any more.
     private Optional<Throwable> perform(Work work, List<GrowingFile> synced) {
         try {
             if (work.isShort()) {
-                folder.makeRoom();
+                folder.freeSpace();
             }
             for (Task task : work.tasks()) {
                 task.perform();
@@ -410,8 +412,8 @@ public final class FileStorage implements Storage, AutoCloseable {
     private void tidy(List<GrowingFile> synced) {
         try {
             for (GrowingFile file : synced) {
-                long ahead = file.wantsAhead();
-                if (ahead > 0 && hasPlentyOf(ahead)) {
+                long ahead = file.bytesToPreallocate();
+                if (ahead > 0 && canPreallocate(ahead)) {
                     folder.extend(file, ahead);
                 }
             }
@@ -423,10 +425,10 @@ public final class FileStorage implements Storage, AutoCloseable {
         }
     }
 
-    private boolean hasPlentyOf(long bytes) {
+    private boolean canPreallocate(long bytes) {
         lock.lock();
         try {
-            return look() / PLENTY >= bytes;
+            return measureFreeBytes() / PREALLOCATION_MARGIN >= bytes;
         } finally {
             lock.unlock();
         }
@@ -439,7 +441,7 @@ public final class FileStorage implements Storage, AutoCloseable {
                 content.file.close(failure.isEmpty());
             }
         } catch (IOException e) {
-            failure = failure.or(() -> Optional.of(e)); // nobody is there to be told, and what was synced stays
+            failure = failure.or(() -> Optional.of(e)); // No caller is left to report to, and the synced data is safe.
         }
     }
 }

@@ -6,9 +6,9 @@ import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 
 /**
- * Tells a replica's first start from one after it lost its memory (rule 10): setting a replica up writes a token,
- * and its first start removes it before the first message, in every {@link Durability}. Without the token, a replica
- * without its votes must not vote.
+ * Distinguishes a replica's first start from a start after it lost its files (rule 10). The setup writes a token, and
+ * the first start removes it before the first message, in every {@link Durability}. A replica that has neither the
+ * token nor its votes must not vote.
  */
 public final class FirstBoot {
     /** The nonce of a replica's first incarnation. */
@@ -21,28 +21,30 @@ public final class FirstBoot {
 
     private FirstBoot() {}
 
-    /** How a replica starts. */
+    /** The ways in which a replica starts. */
     public enum Start {
-        /** It has never sent anything. */
+        /** The replica has never sent anything. */
         FIRST_INCARNATION,
-        /** It goes on from its records, in the incarnation that it was in. */
+        /** The replica continues its incarnation from its records. */
         CONTINUED,
-        /** It does not know what it has sent: it is to begin an incarnation with a nonce of its own and to rejoin (rule 11). */
+        /** The replica does not know its earlier votes. It must begin a new incarnation and rejoin (rule 11). */
         AMNESIAC,
-        /** There is no room for the first record: nothing has happened, to be tried again. */
+        /** The disk has no space for the first record. Nothing has changed, so the start can be tried again. */
         REFUSED
     }
 
-    /** Sets a replica up; the storage is to be synced before it is started. */
+    /** Writes the token. The caller must sync the storage before the replica starts. */
     public static Storage.Outcome init(Storage storage) {
         return storage.append(TOKEN, CONTENT);
     }
 
     /**
-     * Decides how the replica starts and prepares for it; the {@link WriteBarrier} keeps its messages back until the token is
-     * gone from the disk. A token beside a log with records was to be removed and came back: the log is believed. A log is
-     * believed to hold all votes only if it vouches for that: because they waited for it, or because the replica was stopped in good order.
-     * One that votes will not wait for, or that will not be written, is told so first, lest it be believed later.
+     * Decides how the replica starts, and prepares its log. The {@link WriteBarrier} holds back its messages until the
+     * token is gone from the disk.
+     *
+     * <p>If a token lies beside a log with records, a crash has undone its removal, and the log counts. A log counts as
+     * complete only if its header says so: the votes waited for the disk, or the replica stopped cleanly. If votes will
+     * not wait, that mark is cleared first, so that a later start does not trust the log.
      */
     public static Start start(Storage storage, ReplicaLog.Opened opened, Durability durability) {
         boolean hasToken = storage.files().contains(TOKEN);
@@ -64,7 +66,7 @@ public final class FirstBoot {
         return start;
     }
 
-    /** How the replica would start, if there is room. Changes no file. */
+    /** How the replica would start if the disk has space. It changes no file. */
     public static Start decide(Storage storage, Recovered recovered, Durability durability) {
         boolean hasToken = storage.files().contains(TOKEN);
         boolean hasRecords = !recovered.records().isEmpty();

@@ -8,17 +8,17 @@ import java.util.zip.CRC32C;
 import org.kingcobra.bft.internal.util.ByteStrings;
 
 /**
- * What files are made of: magic, kind, length, position, the checksum of the frame before, its own checksum, payload. A
- * checksum covers the one before, so that a frame that was written elsewhere or in another incarnation does not fit where it stands.
+ * The unit of all log files: magic, kind, length, position, the previous frame's checksum, its own checksum, and the
+ * payload. The checksums form a chain, so a frame from another file or incarnation does not fit.
  *
  * @param position counts the frames of a log
- * @param previous the checksum of the frame before
- * @param checksum CRC32C over everything else
+ * @param previous the checksum of the previous frame
+ * @param checksum CRC32C over all other fields
  */
 record Frame(FrameKind kind, long position, int previous, int checksum, ByteString payload) {
     static final int HEADER_BYTES = 29;
 
-    /** What files begin with; the other frames of a log begin with its salt. */
+    /** The magic of a file's first frame. The other frames of a log use its salt. */
     static final long OPENING = 0x4b696e67436f6272L;
 
     /** A larger payload is joined to its header without a copy. */
@@ -89,12 +89,12 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
         }
     }
 
-    /** What a frame holds; the codes are part of the format. */
+    /** The kinds of frames. Their codes are part of the format. */
     enum FrameKind {
-        /** Opens a segment, with the records of segments before that must survive those. */
+        /** Opens a segment. It carries the records of earlier segments that must outlive them. */
         SEGMENT(1),
         RECORD(2),
-        /** So far the log was synced. */
+        /** Marks the position up to which the log was synced. */
         MARK(3),
         /** Opens a snapshot. */
         SNAPSHOT(4),

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.kingcobra.bft.internal.log.Frame.FrameKind;
 
-/** How the files of a log are named: a word and a number, so that their order is that of their names. */
+/** The names of a log's files: a prefix and a number of fixed width, so that names sort by number. */
 final class LogFiles {
     static final String SEGMENT = "log-";
     static final String MARKS = "marks-";
@@ -35,7 +35,7 @@ final class LogFiles {
         return numbers;
     }
 
-    /** Whether what follows the word is as {@link #name} writes it. */
+    /** Whether the rest of the name is a number as {@link #name} writes it. */
     private static boolean isNumber(String file, int from) {
         boolean isOne = file.length() - from == DIGITS && file.charAt(from) < '8';
         for (int at = from; isOne && at < file.length(); at++) {
@@ -46,8 +46,8 @@ final class LogFiles {
     }
 
     /**
-     * Remembers, in files beside the log, how far the log was synced: so that what was synced and is not there any more is told from
-     * what was never synced. No sync waits for a mark, so a loss of power may take the newest.
+     * Records in separate files how far the log was synced. So recovery can distinguish lost frames from frames that
+     * were never synced. No sync waits for a mark, so a power failure may lose the newest ones.
      */
     static final class SyncMarks {
         private final Storage storage;
@@ -58,7 +58,7 @@ final class LogFiles {
             this.storage = storage;
         }
 
-        /** Best effort: a mark that is not written is made up for by the next. */
+        /** Writes a mark, with best effort. The next mark makes up for a lost one. */
         void mark(long segment, long position) {
             Frame mark = Frame.of(FrameKind.MARK, position, 0, ByteString.EMPTY);
             if (segment != openSegment) {
@@ -81,7 +81,7 @@ final class LogFiles {
             return highest;
         }
 
-        /** Wherever a mark stands, it counts. */
+        /** An intact mark counts at any offset. */
         private static long highest(ByteString bytes) {
             long highest = 0;
             int offset = 0;

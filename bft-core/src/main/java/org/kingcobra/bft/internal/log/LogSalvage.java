@@ -45,7 +45,7 @@ public final class LogSalvage {
         }
     }
 
-    /** Whether the storage holds anything that a log is made of, be it readable or not. */
+    /** Whether the storage holds any file of a log, readable or not. */
     public static boolean hasLog(Storage storage) {
         return storage.files().contains(FirstBoot.TOKEN)
                 || Stream.of(LogFiles.SEGMENT, LogFiles.MARKS, LogFiles.SNAPSHOT, LogFiles.PAGES)

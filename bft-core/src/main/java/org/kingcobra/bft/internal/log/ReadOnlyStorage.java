@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.state.ArchiveStore;
 
-/** A replica's folder that is only read. Every write fails. */
+/** A read-only view of a replica's folder. Every write fails. */
 public final class ReadOnlyStorage implements Storage {
     private final Path folder;
 
@@ -63,7 +63,7 @@ public final class ReadOnlyStorage implements Storage {
 
             return UnsafeByteOperations.unsafeWrap(Files.readAllBytes(path));
         } catch (NoSuchFileException e) {
-            return ByteString.EMPTY; // A replica that runs may have deleted it since it was listed.
+            return ByteString.EMPTY; // A running replica may have deleted the file since it was listed.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -81,7 +81,7 @@ public final class ReadOnlyStorage implements Storage {
 
     @Override
     public void quarantine(String file) {
-        // the reader gets an exception, and the file stays as it is
+        // The reader gets an exception, and the file stays as it is.
     }
 
     @Override

@@ -11,13 +11,13 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
 
 /**
- * What a replica's files came to.
+ * The contents of a replica's files after recovery.
  *
- * @param reason what was found, for people; empty where nothing is wrong
- * @param incarnation whose votes these are; none where that cannot be told
- * @param cut what may be missing before the records
- * @param records in order; where the log is {@link Damage#DAMAGED}, those before the damage
- * @param snapshot the newest that is intact
+ * @param reason the damage in words; empty if there is none
+ * @param incarnation the incarnation that cast these votes; empty if it is unknown
+ * @param cut the checkpoint up to which records may be missing
+ * @param records in order. For a {@link Damage#DAMAGED} log, these are the records before the damage
+ * @param snapshot the newest intact snapshot
  */
 public record Recovered(
         Damage damage,
@@ -26,10 +26,10 @@ public record Recovered(
         Cut cut,
         List<LogRecord> records,
         Optional<Snapshot> snapshot) {
-    /** What is wrong with the log. */
+    /** The kinds of damage to a log. */
     public enum Damage {
         NOTHING,
-        /** What is missing at the end was never synced, so nobody was told of it. */
+        /** The end of the log is missing. It was never synced, so no message depended on it. */
         TORN_TAIL,
         /** There is no log. */
         EMPTY,
@@ -54,13 +54,13 @@ public record Recovered(
     }
 
     /**
-     * The checkpoint for which a log was cut: of the votes up to there some may be missing, of those after it none. So a replica goes
-     * on from the state of that checkpoint or of a later one, and from no other.
+     * The checkpoint at which a log was truncated. Votes up to it may be missing, but no later vote is. So a replica
+     * may continue only from the state of that checkpoint or of a later one.
      *
      * @param state the digest that a quorum has signed
      */
     public record Cut(long sequence, Digest state) {
-        /** The log was never cut: the genesis will do. */
+        /** The log was never truncated, so it continues from the genesis. */
         public static final Cut NONE = new Cut(0, Digest.ZERO);
 
         static Cut at(Certificate checkpoint) {
@@ -74,10 +74,11 @@ public record Recovered(
     }
 
     /**
-     * Whose votes a log holds.
+     * The incarnation whose votes a log holds.
      *
-     * @param nonce of the incarnation; {@link FirstBoot#FIRST_INCARNATION empty} for a replica's first
-     * @param isDurable whether all votes that were sent are among the records: they waited for the disk, or the replica was stopped in good order
+     * @param nonce the incarnation's nonce; {@link FirstBoot#FIRST_INCARNATION empty} for a replica's first
+     * @param isDurable whether the records hold all sent votes, because votes waited for the disk or the replica
+     *     stopped cleanly
      */
     public record LoggedIncarnation(ByteString nonce, boolean isDurable) {
         static final LoggedIncarnation NONE = new LoggedIncarnation(ByteString.EMPTY, false);

@@ -14,7 +14,7 @@ import org.kingcobra.bft.internal.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
 import org.kingcobra.bft.internal.log.Recovered.Cut;
 import org.kingcobra.bft.internal.log.Recovered.Damage;
-import org.kingcobra.bft.internal.log.Recovery.ReadSegment.Placed;
+import org.kingcobra.bft.internal.log.Recovery.ReadSegment.LocatedFrame;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Retention.RecordTopic;
 import org.kingcobra.bft.internal.log.SegmentWriter.LogEnd;
@@ -22,8 +22,8 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
- * Reads what a replica left behind and judges whether its votes are all there. In doubt they are not: a replica that takes itself
- * for amnesiac costs the group one of f for a while, one that has forgotten a vote can break agreement.
+ * Reads a replica's log, and judges whether it holds all votes. In doubt it reports damage. An amnesiac replica only
+ * counts against f for a while, but one that has forgotten a vote can break agreement.
  */
 final class Recovery {
     private static final Comparator<ReadSegment> BY_AGE = Comparator.comparingLong(
@@ -62,7 +62,7 @@ final class Recovery {
                 .reduce(new SyncMarks(storage).highest(), Math::max);
     }
 
-    /** A log that went on beside another's files would delete them as leftovers. */
+    /** A log that continued beside another owner's files would delete them as leftovers. */
     private void requireOwn(ByteString owner, String file) {
         if (!owner.equals(settings.owner())) {
             lose(file + " belongs to another replica, group or history");
@@ -79,7 +79,7 @@ final class Recovery {
         }
     }
 
-    /** What was found and how the log goes on. */
+    /** The recovered contents, and the point at which the log continues. */
     record Result(Recovered recovered, LogEnd end, SnapshotFiles snapshots) {}
 
     Result read() {
@@ -124,8 +124,8 @@ final class Recovery {
     }
 
     /**
-     * The last segment of the last start that is tied to the one that it says the log begins with: neither a past that did
-     * not happen counts, nor a segment that got to the disk before those that it follows on.
+     * The newest segment of the newest start whose chain of frames reaches back to the log's first segment. That
+     * excludes segments of an abandoned start, and segments that reached the disk before their predecessors.
      */
     private Optional<ReadSegment> latest() {
         return readable.values().stream().filter(this::isTiedToItsBegin).max(BY_AGE);
@@ -150,18 +150,18 @@ final class Recovery {
                 .reduce(0, Math::max);
     }
 
-    private void lose(String what) {
-        loss = loss.or(() -> Optional.of(what));
+    private void lose(String reason) {
+        loss = loss.or(() -> Optional.of(reason));
     }
 
-    /** As far as one frame follows from another. */
+    /** Reads segments for as long as their frames form a chain. */
     private void readFrom(long begin) {
         Optional<ReadSegment> segment = Optional.ofNullable(readable.get(begin));
         while (segment.isPresent()) {
             ReadSegment read = segment.get();
             Optional<ReadSegment> next =
                     Optional.ofNullable(readable.get(read.header().index() + 1));
-            Optional<List<Placed>> counted = next.flatMap(read::until);
+            Optional<List<LocatedFrame>> counted = next.flatMap(read::until);
             if (read.header().index() == begin) {
                 read.header().carried().forEach(this::takeRecord);
             }
@@ -171,16 +171,16 @@ final class Recovery {
         last.ifPresent(this::judgeEnd);
     }
 
-    private void take(ReadSegment segment, List<Placed> frames) {
+    private void take(ReadSegment segment, List<LocatedFrame> frames) {
         long highest = 0;
-        for (Placed placed : frames) {
-            highest = Math.max(highest, take(placed.frame()));
+        for (LocatedFrame located : frames) {
+            highest = Math.max(highest, take(located.frame()));
         }
         segments.put(segment.header().index(), highest);
         last = Optional.of(segment);
     }
 
-    /** The sequence that it is needed for. */
+    /** Takes a frame, and returns the sequence for which it is needed. */
     private long take(Frame frame) {
         chain = Chain.endingIn(frame);
         return frame.kind() == FrameKind.RECORD ? takeRecord(frame.payload()) : 0;
@@ -199,8 +199,8 @@ final class Recovery {
     }
 
     /**
-     * What is after the last frame was never synced, unless a mark says so. A later frame may be there all the same: what is not
-     * synced gets to the disk in any order.
+     * Bytes after the last frame were never synced, unless a mark says so. A later frame may exist all the same,
+     * because unsynced writes reach the disk in any order.
      */
     private void judgeEnd(ReadSegment end) {
         isTorn = !end.endsClean() || !files.tailSet(end.header().index(), false).isEmpty();
@@ -210,22 +210,22 @@ final class Recovery {
         }
     }
 
-    /** One segment as it was read: its intact frames from the first on, and what is after them. */
+    /** One segment as it was read: its chain of intact frames, and the bytes after them. */
     static final class ReadSegment {
-        /** A frame and where it ends in the file. */
-        record Placed(Frame frame, long end) {}
+        /** A frame, and its end offset in the file. */
+        record LocatedFrame(Frame frame, long end) {}
 
         private final ByteString bytes;
         private final SegmentHeader header;
-        private final ImmutableList<Placed> frames;
+        private final ImmutableList<LocatedFrame> frames;
 
-        private ReadSegment(ByteString bytes, SegmentHeader header, ImmutableList<Placed> frames) {
+        private ReadSegment(ByteString bytes, SegmentHeader header, ImmutableList<LocatedFrame> frames) {
             this.bytes = bytes;
             this.header = header;
             this.frames = frames;
         }
 
-        /** Empty where it does not begin as this owner's segment of this number. */
+        /** Empty unless the bytes begin as this owner's segment with this index. */
         static Optional<ReadSegment> read(ByteString bytes, ByteString owner, long index) {
             Optional<Frame> opening =
                     Frame.at(bytes, 0, Frame.OPENING).filter(frame -> frame.kind() == FrameKind.SEGMENT);
@@ -235,14 +235,14 @@ final class Recovery {
                     .map(header -> new ReadSegment(bytes, header, frames(bytes, header.salt(), opening.orElseThrow())));
         }
 
-        private static ImmutableList<Placed> frames(ByteString bytes, long salt, Frame opening) {
-            ImmutableList.Builder<Placed> frames = ImmutableList.builder();
+        private static ImmutableList<LocatedFrame> frames(ByteString bytes, long salt, Frame opening) {
+            ImmutableList.Builder<LocatedFrame> frames = ImmutableList.builder();
             Optional<Frame> next = Optional.of(opening);
             int end = 0;
             while (next.isPresent()) {
                 Chain chain = Chain.endingIn(next.get());
                 end += next.get().bytes();
-                frames.add(new Placed(next.get(), end));
+                frames.add(new LocatedFrame(next.get(), end));
                 next = Frame.at(bytes, end, salt).filter(chain::fits);
             }
             return frames.build();
@@ -256,27 +256,30 @@ final class Recovery {
             return frames.get(0).frame();
         }
 
-        List<Placed> frames() {
+        List<LocatedFrame> frames() {
             return frames;
         }
 
-        Placed last() {
+        LocatedFrame last() {
             return frames.get(frames.size() - 1);
         }
 
-        /** The frames that the next segment counts, if they end where it says and with the frame that it is tied to. */
-        Optional<List<Placed>> until(ReadSegment next) {
+        /**
+         * The frames up to the one that the next segment continues from; empty if no frame has that offset and
+         * checksum.
+         */
+        Optional<List<LocatedFrame>> until(ReadSegment next) {
             for (int i = 0; i < frames.size(); i++) {
-                Placed placed = frames.get(i);
-                boolean isThere = placed.end() == next.header.previousBytes();
-                if (isThere && Chain.endingIn(placed.frame()).fits(next.opening())) {
+                LocatedFrame located = frames.get(i);
+                boolean isThere = located.end() == next.header.previousBytes();
+                if (isThere && Chain.endingIn(located.frame()).fits(next.opening())) {
                     return Optional.of(frames.subList(0, i + 1));
                 }
             }
             return Optional.empty();
         }
 
-        /** Whether there is nothing after the last frame but what a file is preallocated with. */
+        /** Whether only preallocated zeros follow the last frame. */
         boolean endsClean() {
             ByteString rest = bytes.substring((int) last().end());
             for (int i = 0; i < rest.size(); i++) {

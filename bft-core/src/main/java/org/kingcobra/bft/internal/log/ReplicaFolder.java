@@ -28,15 +28,17 @@ final class ReplicaFolder implements Closeable {
 
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /** So many syncs leave hints out before one takes them along. */
+    /** The number of syncs that may skip hints before one includes them. */
     private static final int HINTS_WAIT = 64;
 
-    /** Free space that stays free, since others may take some before what was promised is written; of a small disk, a part. */
+    /**
+     * The space that stays free, because other programs may write before queued bytes do. A small disk keeps a 16th.
+     */
     private static final long SPARE_BYTES_MAX = 64L << 20;
 
     private static final int SPARE_PART = 16;
 
-    /** How many segments that are not needed any more wait to be written over. */
+    /** The number of deleted segments that are kept for reuse. */
     private static final int SPARES = 2;
 
     private static final int SPARE_FILE_BYTES_MIN = 1 << 20;
@@ -51,7 +53,7 @@ final class ReplicaFolder implements Closeable {
     private final long spareBytes;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final LinkedHashSet<GrowingFile> unsynced = new LinkedHashSet<>();
-    /** With hints alone since they were synced. */
+    /** The files that have received only hints since their last sync. */
     private final LinkedHashSet<GrowingFile> hints = new LinkedHashSet<>();
 
     private int syncsWithoutHints;
@@ -59,11 +61,11 @@ final class ReplicaFolder implements Closeable {
     private long sparesSoFar;
     private long writtenBytes;
 
-    /** Large deleted files that still take room. They have the names of spares, so a restart removes them. */
+    /** Large deleted files that still take space. They have the names of spares, so a restart removes them. */
     private final ArrayDeque<GrowingFile> garbage = new ArrayDeque<>();
 
     private Optional<GrowingFile> buffered = Optional.empty();
-    private boolean hasOtherNames = true;
+    private boolean hasUnsyncedNames = true;
 
     private ReplicaFolder(Path path, FolderLock lock) throws IOException {
         this.path = path;
@@ -72,7 +74,7 @@ final class ReplicaFolder implements Closeable {
         this.spareBytes = Math.min(SPARE_BYTES_MAX, device.getTotalSpace() / SPARE_PART);
     }
 
-    /** Makes it if there is none. */
+    /** Opens and locks a folder, and creates it if it is missing. */
     static ReplicaFolder open(Path folder) throws IOException {
         Path path = folder.toAbsolutePath().normalize();
         create(path);
@@ -85,7 +87,7 @@ final class ReplicaFolder implements Closeable {
         }
     }
 
-    /** With the folders above it, each certainly on disk. */
+    /** Creates a folder and its missing parents, and syncs each name. */
     static void create(Path folder) throws IOException {
         Path above = folder.getParent();
         if (above != null && !Files.isDirectory(folder)) {
@@ -102,7 +104,7 @@ final class ReplicaFolder implements Closeable {
         }
     }
 
-    /** What is there, by name. The next sync covers it, too: a process that was killed leaves what no disk holds yet. */
+    /** The existing files, by name. The next sync covers them too, because a killed process leaves unsynced data. */
     SortedMap<String, GrowingFile> files() throws IOException {
         TreeMap<String, GrowingFile> files = new TreeMap<>();
         try (DirectoryStream<Path> found = Files.newDirectoryStream(path, Files::isRegularFile)) {
@@ -124,19 +126,22 @@ final class ReplicaFolder implements Closeable {
         return new GrowingFile(path.resolve(name), 0);
     }
 
-    /** What may be promised to be written; any thread may ask. */
+    /** The space that writes may reserve. Any thread may call this. */
     long freeBytes() throws IOException {
         return device.getUsableSpace() - spareBytes;
     }
 
-    /** At the end of the file, at the latest when {@link #flush} returns: what follows for the same file goes with it. */
+    /**
+     * Appends to a file, at the latest when {@link #flush} returns. Consecutive pieces of one file are written
+     * together.
+     */
     void write(GrowingFile file, ByteString piece, boolean isHint) throws IOException {
         (isHint ? hints : unsynced).add(file);
         writtenBytes += garbage.isEmpty() ? 0 : piece.size();
         if (file.allocated() == 0) {
-            hasOtherNames = true;
+            hasUnsyncedNames = true;
             if (file.isSegment() && !spares.isEmpty()) {
-                file.beginOver(spares.remove());
+                file.reuse(spares.remove());
             }
         }
         copy(file, piece);
@@ -179,7 +184,7 @@ final class ReplicaFolder implements Closeable {
 
     void delete(GrowingFile file) throws IOException {
         flush();
-        hasOtherNames = true;
+        hasUnsyncedNames = true;
         unsynced.remove(file);
         hints.remove(file);
         if (file.isSegment() && file.allocated() >= SPARE_FILE_BYTES_MIN && spares.size() < SPARES) {
@@ -200,9 +205,9 @@ final class ReplicaFolder implements Closeable {
         file.close(false);
     }
 
-    /** A file shrinks only after its new name is on disk. Else a crash could bring a part of it back. */
+    /** A file shrinks only after its new name is on disk. Otherwise a crash could bring a part of it back. */
     boolean canFree() {
-        return !garbage.isEmpty() && !hasOtherNames;
+        return !garbage.isEmpty() && !hasUnsyncedNames;
     }
 
     /** Frees one step more than was written since the last call, so that garbage cannot pile up. */
@@ -220,7 +225,7 @@ final class ReplicaFolder implements Closeable {
         }
     }
 
-    /** Everything up to now is on disk afterwards, hints perhaps. Gives the files that were synced. */
+    /** Syncs all writes so far, except perhaps hints. Returns the synced files. */
     List<GrowingFile> sync() throws IOException {
         flush();
         syncsWithoutHints++;
@@ -232,9 +237,9 @@ final class ReplicaFolder implements Closeable {
         for (GrowingFile file : unsynced) {
             file.sync();
         }
-        if (hasOtherNames) {
+        if (hasUnsyncedNames) {
             syncNames(path);
-            hasOtherNames = false;
+            hasUnsyncedNames = false;
         }
         List<GrowingFile> synced = List.copyOf(unsynced);
         unsynced.clear();
@@ -246,8 +251,8 @@ final class ReplicaFolder implements Closeable {
         file.extend(bytes);
     }
 
-    /** Gives up what is kept for speed alone. */
-    void makeRoom() throws IOException {
+    /** Deletes the spare files and the garbage, to free space. */
+    void freeSpace() throws IOException {
         spares.addAll(garbage);
         garbage.clear();
         for (GrowingFile spare : spares) {
@@ -259,15 +264,15 @@ final class ReplicaFolder implements Closeable {
     @Override
     public void close() throws IOException {
         try {
-            makeRoom();
+            freeSpace();
         } finally {
             lock.close();
         }
     }
 
     /**
-     * One file of a {@link FileStorage}. Where it grows from sync to sync, zeros are written ahead of its content, since a sync is faster
-     * where a file's size stays the same. One thread writes; any may ask how much is allocated.
+     * One file of a {@link FileStorage}. A file that grows between syncs is preallocated with zeros, because a sync is
+     * faster if the size stays the same. One thread writes, and any thread may read the allocated size.
      */
     static final class GrowingFile {
         private static final int AHEAD_BYTES_MIN = 64 << 10;
@@ -281,14 +286,14 @@ final class ReplicaFolder implements Closeable {
         private boolean wasSynced;
         private Optional<FileChannel> channel = Optional.empty();
 
-        /** @param bytes that it has */
+        /** @param bytes the file's current size */
         GrowingFile(Path path, long bytes) {
             this.path = path;
             this.allocated = bytes;
             this.written = bytes;
         }
 
-        /** What the device holds for it, zeros included. */
+        /** The file's size on the device, including preallocated zeros. */
         long allocated() {
             return allocated;
         }
@@ -309,19 +314,19 @@ final class ReplicaFolder implements Closeable {
             return channel.get();
         }
 
-        /** Afterwards what was written is on disk; whether the name is, the folder's sync says. */
+        /** Syncs the contents. The name is durable only after a sync of the folder. */
         void sync() throws IOException {
             open().force(false);
             if (!wasSynced) {
-                close(false); // most files are written once
+                close(false); // Most files are written only once.
             }
         }
 
-        /** How many zeros would be of use now that it was synced. */
-        long wantsAhead() {
+        /** The number of zeros to preallocate after this sync. */
+        long bytesToPreallocate() {
             String name = path.getFileName().toString();
             if (name.startsWith(LogFiles.PAGES) || VoteRing.holds(name)) {
-                return 0; // it grows in large steps, so zeros would double the writes
+                return 0; // Such a file grows in large steps, so zeros would double the writes.
             }
             long ahead = Math.min(AHEAD_BYTES_MAX, Math.max(AHEAD_BYTES_MIN, written));
             boolean isOfUse = wasSynced && allocated - written < ahead / 2;
@@ -333,14 +338,17 @@ final class ReplicaFolder implements Closeable {
             ByteBuffer zeros = ZEROS.duplicate().limit((int) bytes);
             while (zeros.hasRemaining()) {
                 long extended = allocated + open().write(zeros, allocated);
-                allocated = extended; // one thread extends it, others look
+                allocated = extended; // Only one thread writes this field.
             }
         }
 
-        /** @throws UncheckedIOException if the device does not give it; what it holds may be there all the same, so it is not taken for lost */
+        /**
+         * @throws UncheckedIOException if the device cannot read the file. It may be intact, so it does not count as
+         *     lost
+         */
         ByteString read(long bytes) {
             try (InputStream in = FileDescriptors.open(
-                    path, () -> new FileInputStream(path.toFile()))) { // an interrupt would close a channel
+                    path, () -> new FileInputStream(path.toFile()))) { // An interrupt would close a channel.
                 return ByteString.copyFrom(in.readNBytes((int) Math.min(bytes, Integer.MAX_VALUE)));
             } catch (IOException e) {
                 throw new UncheckedIOException("expected to read " + path + ": " + e.getMessage(), e);
@@ -351,14 +359,14 @@ final class ReplicaFolder implements Closeable {
             return path.getFileName().toString().startsWith(LogFiles.SEGMENT);
         }
 
-        /** The file has another name from now on. */
+        /** Renames the file. */
         void moveTo(Path to) throws IOException {
             Files.move(path, to, StandardCopyOption.REPLACE_EXISTING);
             path = to;
         }
 
-        /** Begins in the place of a file that is not needed: what that holds is written over, which is faster than to grow. */
-        void beginOver(GrowingFile spare) throws IOException {
+        /** Reuses a spare file, because overwriting is faster than growing. */
+        void reuse(GrowingFile spare) throws IOException {
             spare.moveTo(path);
             channel = spare.channel;
             allocated = spare.allocated;
@@ -374,9 +382,9 @@ final class ReplicaFolder implements Closeable {
             Files.deleteIfExists(path);
         }
 
-        /** @param isToBeCut whether the zeros go */
-        void close(boolean isToBeCut) throws IOException {
-            if (isToBeCut && allocated > written) {
+        /** @param dropsZeros whether to remove the preallocated zeros */
+        void close(boolean dropsZeros) throws IOException {
+            if (dropsZeros && allocated > written) {
                 open().truncate(written);
             }
             if (channel.isPresent()) {

@@ -19,10 +19,11 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.state.ArchiveStore;
 
 /**
- * The durable log of one replica (rule 10). Writes go to the storage at once; what they are worth is known when a sync
- * that began after them is confirmed: {@link #beginSync()}, have the storage synced, {@link #synced}. A sync that
- * fails is a crash: nobody can tell any more what the disk holds. Every write may be refused for want of space; then
- * nothing is lost and it may be tried again. Pure; one thread at a time.
+ * The durable log of one replica (rule 10). Writes go to the storage at once, but are durable only after a sync that
+ * began later. For a sync, the caller calls {@link #beginSync()}, syncs the storage, and calls {@link #synced}.
+ *
+ * <p>A failed sync counts as a crash, because the contents of the disk are then unknown. Any write may be refused for
+ * lack of space. That loses nothing, and the write can be repeated. The class is pure, and not thread-safe.
  */
 public final class ReplicaLog {
     private static final int SNAPSHOTS_KEPT = 2;
@@ -40,27 +41,30 @@ public final class ReplicaLog {
     /** The writes up to the last slice of a snapshot. */
     private long sliceWrites;
 
-    /** Where the frames were when a sync began, by the writes that it covers. */
+    /** The position of the last frame when each sync began, by the number of writes that the sync covers. */
     private final TreeMap<Long, Long> framesAtSync = new TreeMap<>();
 
     private final TreeMap<Long, Unsynced> unsyncedSnapshots = new TreeMap<>();
     private final TreeMap<Long, Certificate> syncedSnapshots = new TreeMap<>();
     private final ArrayDeque<Deletion> deletions = new ArrayDeque<>();
-    /** The snapshot for which the log was cut to make room: once, as each cut takes some itself. */
-    private long cutInNeedFor = -1;
+    /**
+     * The snapshot at which the log was truncated to free space. That happens once, because each truncation writes a
+     * header.
+     */
+    private long cutForSpaceAt = -1;
 
     private boolean isAlive;
     private long markedFrame;
     private long writes;
     private long synced = -1;
 
-    /** A snapshot that is certainly on disk when so many writes are. */
+    /** A snapshot that is durable once this number of writes is synced. */
     private record Unsynced(Certificate checkpoint, long writes) {}
 
     /** A file that is not needed once all writes up to a count are synced. */
     private record Deletion(long afterWrites, String file) {}
 
-    /** A log that was opened, and what it holds. */
+    /** An opened log, and its recovered contents. */
     public record Opened(ReplicaLog log, Recovered recovered) {}
 
     private ReplicaLog(Storage storage, LogSettings settings, Recovery.Result found) {
@@ -78,27 +82,30 @@ public final class ReplicaLog {
                         snapshot -> unsyncedSnapshots.put(snapshot.sequence(), new Unsynced(snapshot.checkpoint(), 0)));
         if (isAlive) {
             deleteSegmentsBefore(found.end().begin());
-            found.recovered().snapshot().ifPresent(this::deleteSnapshotsBeforeTheOneBefore);
+            found.recovered().snapshot().ifPresent(this::deleteAllSnapshotsButTwo);
         }
     }
 
-    /** What a crash has left of them would take the room of those to come. */
+    /** Deletes the torn snapshots of a crash, which would take the space of later ones. */
     private void deleteUnreadableSnapshots(Optional<Recovered.Snapshot> newestIntact) {
         long newest = newestIntact.map(Recovered.Snapshot::sequence).orElse(-1L);
         snapshots.sequences().tailSet(newest, false).forEach(sequence -> storage.delete(SnapshotFiles.name(sequence)));
         snapshots.unused().forEach(storage::delete);
     }
 
-    /** What a crash has kept from being deleted: a full disk may have no room for the checkpoint that would do it. */
-    private void deleteSnapshotsBeforeTheOneBefore(Recovered.Snapshot newest) {
+    /**
+     * Repeats deletions that a crash has prevented. A full disk may have no space for the checkpoint that would do
+     * them.
+     */
+    private void deleteAllSnapshotsButTwo(Recovered.Snapshot newest) {
         NavigableSet<Long> older = snapshots.sequences().headSet(newest.sequence(), false);
         older.pollLast();
         older.forEach(this::drop);
     }
 
     /**
-     * Reads a replica's files. What is {@link Recovered#damage() complete} goes on; anything else takes no record until a
-     * {@link #beginIncarnation incarnation begins}.
+     * Reads a replica's files. A {@link Recovered#damage() complete} log continues. Any other takes no record until
+     * {@link #beginIncarnation an incarnation begins}.
      */
     public static Opened open(Storage storage, LogSettings settings) {
         return read(storage, settings).open();
@@ -109,7 +116,7 @@ public final class ReplicaLog {
         return new Unopened(storage, settings);
     }
 
-    /** A log that was read. Opening it deletes what a crash has left over, so a replica first judges what it holds. */
+    /** A log that was read. Opening it deletes the leftovers of a crash, so a replica first judges its contents. */
     public static final class Unopened {
         private final Storage storage;
         private final LogSettings settings;
@@ -139,15 +146,16 @@ public final class ReplicaLog {
         }
     }
 
-    /** What a log holds. Unlike {@link #open}, this changes no file. */
+    /** The contents of a log. Unlike {@link #open}, this changes no file. */
     public static Recovered inspect(Storage storage, ByteString owner) {
         return read(storage, new LogSettings(owner, ~Frame.OPENING, LogSettings.SEGMENT_BYTES))
                 .recovered();
     }
 
     /**
-     * Begins the log of a replica's first incarnation at a checkpoint, in an empty storage. The log is cut for it, so a replica
-     * that loses this state never goes on from an empty one. The storage is to be synced afterwards.
+     * Begins the log of a replica's first incarnation at a checkpoint, in an empty storage. The log is truncated at it,
+     * so a replica that loses this state never continues from an empty one. The caller must sync the storage
+     * afterwards.
      */
     public static Storage.Outcome seed(Storage storage, LogSettings settings, Recovered.Snapshot state) {
         ReplicaLog log = open(storage, settings).log();
@@ -156,22 +164,24 @@ public final class ReplicaLog {
         return outcome == Storage.Outcome.WRITTEN ? log.cut(Optional.of(state.checkpoint())) : outcome;
     }
 
-    /** Where the replica's state keeps its old blocks. */
+    /** The store for the old blocks of the replica's state. */
     public ArchiveStore archive() {
         return archive;
     }
 
-    /** How many writes there were; what a sync that begins now covers. */
+    /** The number of writes so far, which a sync that begins now covers. */
     public long writes() {
         return writes;
     }
 
-    /** The writes that are certainly on disk; less than 0 before the first sync, which covers what was there at the start. */
+    /**
+     * The number of durable writes. It is negative before the first sync, which covers the files found at the start.
+     */
     public long synced() {
         return synced;
     }
 
-    /** Whether a sync would be of use, to somebody or to nobody in particular. */
+    /** Whether a sync would make progress, whether or not anything waits for it. */
     public boolean wantsSync() {
         return synced < writes || !deletions.isEmpty();
     }
@@ -182,13 +192,13 @@ public final class ReplicaLog {
     }
 
     /**
-     * Votes from now on are of another incarnation; the records so far are forgotten once that is on disk.
+     * Begins the log of another incarnation. The old records are deleted once that is on disk.
      *
      * @param durability whether its votes will wait for the disk
      */
     public Storage.Outcome beginIncarnation(ByteString nonce, Durability durability) {
         NavigableSet<Long> old = LogFiles.numbers(storage, LogFiles.SEGMENT);
-        Storage.Outcome outcome = writer.startOver(LoggedIncarnation.of(nonce, durability));
+        Storage.Outcome outcome = writer.reset(LoggedIncarnation.of(nonce, durability));
         if (outcome == Storage.Outcome.WRITTEN) {
             writes++;
             isAlive = true;
@@ -199,7 +209,7 @@ public final class ReplicaLog {
         return outcome;
     }
 
-    /** The records that would lead from an older one to the newest are forgotten: it would only take room. */
+    /** The records between an older snapshot and the newest are gone, so the older one would only take space. */
     private void deleteAllSnapshotsButTheNewest() {
         NavigableSet<Long> old = snapshots.sequences();
         old.pollLast();
@@ -207,8 +217,8 @@ public final class ReplicaLog {
     }
 
     /**
-     * Says from now on whether every vote that is sent is in the log: always where votes wait for the disk, else from a stop in good order to
-     * the next start.
+     * Records whether the log holds every sent vote. That is always so if votes wait for the disk. Otherwise it holds
+     * from a clean stop until the next start.
      */
     public Storage.Outcome vouch(boolean isWhole) {
         Storage.Outcome outcome = writer.vouch(isWhole);
@@ -223,7 +233,7 @@ public final class ReplicaLog {
                 entry.getClass().getSimpleName());
         Storage.Outcome outcome = writer.append(entry);
         if (outcome == Storage.Outcome.NO_SPACE) {
-            makeRoom();
+            freeSpace();
         } else {
             writes++; // A failed write counts too: the sync that follows reports the failure.
         }
@@ -240,7 +250,7 @@ public final class ReplicaLog {
     /**
      * The replica has diverged at a checkpoint, so its ring of votes must not be overwritten.
      *
-     * @return the name of the file that says so; empty if the disk has refused it
+     * @return the name of the note for the operator; empty if the disk has refused it
      */
     public Optional<String> keepVotes(long checkpoint) {
         writes++;
@@ -253,8 +263,8 @@ public final class ReplicaLog {
     }
 
     /**
-     * Keeps the state at a stable checkpoint, and in time drops what is older than the checkpoint before: two snapshots are
-     * kept, with the records from the older one on.
+     * Writes the state of a stable checkpoint. The log keeps two snapshots and the records from the older one on, and
+     * deletes the rest later.
      */
     public Storage.Outcome checkpoint(Recovered.Snapshot snapshot) {
         writing.ifPresent(SnapshotFiles.Writing::abandon);
@@ -263,8 +273,8 @@ public final class ReplicaLog {
     }
 
     /**
-     * As {@link #checkpoint}, but writes only the first slice, so that votes never wait for a whole snapshot. The snapshot
-     * before is finished first.
+     * As {@link #checkpoint}, but writes only the first slice, so that votes never wait for a whole snapshot. The
+     * previous snapshot is finished first.
      */
     public Storage.Outcome beginCheckpoint(Recovered.Snapshot snapshot, long bytesPerSlice) {
         check(isAlive, "a snapshot at %s in a log without an incarnation", snapshot.sequence());
@@ -273,7 +283,7 @@ public final class ReplicaLog {
             return Storage.Outcome.WRITTEN;
         }
         if (!archive.flush()) { // The records are needed until the files that they led to are written.
-            makeRoom();
+            freeSpace();
             return Storage.Outcome.NO_SPACE;
         }
         writing = Optional.of(snapshots.begin(snapshot));
@@ -303,31 +313,31 @@ public final class ReplicaLog {
             unsyncedSnapshots.put(snapshot.sequence(), new Unsynced(snapshot.checkpoint(), writes));
             return cut();
         } else if (end.get() == Storage.Outcome.NO_SPACE) {
-            makeRoom();
+            freeSpace();
         }
         return end.get();
     }
 
-    /** Whether a slice has not been synced, which the next one waits for. */
+    /** Whether the next slice waits for the sync of the previous one. */
     boolean awaitsSlice() {
         return writing.isPresent() && synced < sliceWrites;
     }
 
-    /** Writes all that is left of a snapshot. */
+    /** Writes the rest of the current snapshot. */
     public void finishCheckpoint() {
         sliceBytes = Long.MAX_VALUE;
         writeSlice();
     }
 
     /**
-     * Deletes what leads to the newest snapshot: a disk with room for two and not for three, or where something else takes room for a
-     * while, would never take another.
+     * Frees space by deleting everything before the newest snapshot. Otherwise a disk with space for only two snapshots
+     * would never take another.
      */
-    private void makeRoom() {
+    private void freeSpace() {
         if (deletions.isEmpty() && !syncedSnapshots.isEmpty()) {
             long newest = syncedSnapshots.lastKey();
-            if (newest > cutInNeedFor && cut() == Storage.Outcome.WRITTEN) {
-                cutInNeedFor = newest;
+            if (newest > cutForSpaceAt && cut() == Storage.Outcome.WRITTEN) {
+                cutForSpaceAt = newest;
             }
             syncedSnapshots.headMap(newest).clear();
             snapshots.sequences().headSet(newest).forEach(this::drop);
@@ -347,7 +357,7 @@ public final class ReplicaLog {
 
     private Storage.Outcome cut(Optional<Certificate> checkpoint) {
         writeRing();
-        Storage.Outcome outcome = checkpoint.map(writer::cut).orElseGet(writer::carryOn);
+        Storage.Outcome outcome = checkpoint.map(writer::cut).orElseGet(writer::nextSegment);
         if (outcome == Storage.Outcome.WRITTEN) {
             writes++;
             deleteSegmentsBefore(writer.begin());
@@ -375,13 +385,13 @@ public final class ReplicaLog {
         deletions.add(new Deletion(writes, file));
     }
 
-    /** The storage is asked for a sync now. The answer is for {@link #synced}. */
+    /** Notes that a sync of the storage begins now. Pass the result to {@link #synced}. */
     public long beginSync() {
         framesAtSync.put(writes, writer.position());
         return writes;
     }
 
-    /** The sync that {@link #beginSync()} began when it gave this answer is confirmed. */
+    /** Confirms the sync for which {@link #beginSync()} returned this number. */
     public void synced(long upTo) {
         check(upTo <= writes, "a sync of %s writes of %s", upTo, writes);
         synced = Math.max(synced, upTo);
@@ -389,7 +399,7 @@ public final class ReplicaLog {
         if (!unsyncedSnapshots.isEmpty()) {
             settleSnapshots();
         }
-        deleteWhatIsDue();
+        deleteDueFiles();
     }
 
     private void settleSnapshots() {
@@ -425,13 +435,13 @@ public final class ReplicaLog {
         if (syncedSnapshots.size() == SNAPSHOTS_KEPT) {
             snapshots.sequences().headSet(syncedSnapshots.firstKey()).forEach(this::drop);
             Certificate older = syncedSnapshots.firstEntry().getValue();
-            if (isAlive && writer.isBehind(older)) { // It was not synced yet when the newer one was written.
-                var unused = cut(Optional.of(older)); // If this is refused, the next checkpoint cuts.
+            if (isAlive && writer.isBehind(older)) { // That snapshot was not synced yet when the newer one was written.
+                var unused = cut(Optional.of(older)); // If this is refused, the next checkpoint truncates.
             }
         }
     }
 
-    private void deleteWhatIsDue() {
+    private void deleteDueFiles() {
         while (!deletions.isEmpty() && deletions.peek().afterWrites() <= synced) {
             storage.delete(deletions.poll().file());
             writes++;
@@ -439,14 +449,14 @@ public final class ReplicaLog {
     }
 
     /**
-     * Whose log it is and how it is cut into files.
+     * The owner and the layout of a log.
      *
-     * @param owner tells this replica's files from those of others, such as the group's id and the seat
-     * @param salt drawn at random at every start and known to nobody else: a client that knew it could send bytes that pass for
-     *     frames of the log
-     * @param segmentBytes a file is ended when it has grown to this
-     * @param format what is written, and the newest version that is read
-     * @param ring how many votes outlive the log
+     * @param owner distinguishes this replica's files from others, for example by the group's id and the replica id
+     * @param salt a secret random number, drawn at every start. A client that knew it could send bytes that pass for
+     *     frames
+     * @param segmentBytes the size at which a segment ends
+     * @param format the version that is written, and the newest that is read
+     * @param ring the capacity for votes that outlive the log
      */
     public record LogSettings(
             ByteString owner, long salt, int segmentBytes, FormatVersion format, VoteRing.Capacity ring) {

@@ -4,9 +4,12 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Slot;
 
-/** How long a record is needed: until a checkpoint covers its sequence, or until a newer one of its topic takes its place. */
+/**
+ * Decides how long a record is needed: until a checkpoint covers its sequence, or until a newer record of its topic
+ * replaces it.
+ */
 final class Retention implements LogRecord.Cases<Retention.Need> {
-    /** Exactly one of the two. */
+    /** A record is needed either up to a sequence or under a topic, never both. */
     record Need(long sequence, Optional<RecordTopic> topic) {}
 
     static Need of(LogRecord entry) {
@@ -57,12 +60,13 @@ final class Retention implements LogRecord.Cases<Retention.Need> {
     }
 
     /**
-     * What a promise about regencies is about: of each topic the newest record says all.
+     * The subject of a promise about regencies. Only the newest record of each topic matters.
      *
-     * @param membership in which it binds; once the log is cut for a checkpoint of a later one it is of no account
+     * @param membership the membership in which the promise binds. It is dropped when the log is truncated in a later
+     *     one
      */
     record RecordTopic(Kind kind, long membership) implements Comparable<RecordTopic> {
-        /** What was promised. */
+        /** The kinds of promises. */
         enum Kind {
             STOPPED,
             LED,
@@ -75,7 +79,7 @@ final class Retention implements LogRecord.Cases<Retention.Need> {
             return byMembership == 0 ? kind.compareTo(other.kind) : byMembership;
         }
 
-        /** The least of a membership. */
+        /** The lowest topic of a membership. */
         static RecordTopic firstOf(long membership) {
             return new RecordTopic(Kind.STOPPED, membership);
         }

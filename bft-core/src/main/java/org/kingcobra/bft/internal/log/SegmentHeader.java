@@ -12,15 +12,16 @@ import org.kingcobra.bft.internal.wire.SegmentProto;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a segment says of itself and of the log before it.
+ * The first frame of a segment, which describes the segment and the log before it.
  *
- * @param begin the segment that the log begins with; those before are not needed any more
- * @param salt what every other frame begins with
- * @param previousBytes how much of the segment before counts
- * @param marked the frames that were synced when it began
- * @param start counts the starts of the replica; where segments of two pasts are left, the later one happened
- * @param cut of the log that this segment belongs to: what may be missing before {@code begin}
- * @param carried of each topic the newest record: in the same frame, so that no segment takes the place of others without them
+ * @param begin the first segment of the log. Earlier ones are not needed any more
+ * @param salt the magic of all other frames
+ * @param previousBytes the length of the valid part of the previous segment
+ * @param marked the last frame that was synced when the segment began
+ * @param start counts the replica's starts. If segments of two starts compete, the later start counts
+ * @param cut the checkpoint up to which records may be missing before {@code begin}
+ * @param carried the newest record of each topic. They are in this frame, so no segment replaces older ones without
+ *     them
  * @param format the number of its records' format version, which this release may not know
  */
 record SegmentHeader(

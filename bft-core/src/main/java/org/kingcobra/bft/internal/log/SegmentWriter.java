@@ -15,8 +15,9 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
- * Writes the segments of a log. What was there at the start is never added to: its end may hold half a frame, so the first thing
- * written begins a segment that says how much of the one before counts. The same after a write that failed half-way.
+ * Writes the segments of a log. It never appends to a segment that it found at the start, because that may end in a
+ * torn frame. The first write begins a new segment, whose header says how much of the previous one is valid. A failed
+ * write has the same effect.
  */
 final class SegmentWriter {
     private final Storage storage;
@@ -51,12 +52,12 @@ final class SegmentWriter {
         this.start = end.starts() + 1;
     }
 
-    /** The frames so far. */
+    /** The position of the last frame. */
     long position() {
         return chain.position();
     }
 
-    /** So many frames are on disk. */
+    /** Notes that the frames up to this position are on disk. */
     void mark(long position) {
         marked = position;
     }
@@ -71,7 +72,7 @@ final class SegmentWriter {
 
     Storage.Outcome append(LogRecord entry) {
         if (!isOpen || bytes >= settings.segmentBytes()) {
-            Storage.Outcome outcome = carryOn();
+            Storage.Outcome outcome = nextSegment();
             if (outcome != Storage.Outcome.WRITTEN) {
                 return outcome;
             }
@@ -85,7 +86,7 @@ final class SegmentWriter {
             need.topic().ifPresent(topic -> newest.put(topic, entry));
             segments.merge(index, need.sequence(), Math::max);
         } else {
-            isOpen = outcome == Storage.Outcome.NO_SPACE; // else some of it may have been written
+            isOpen = outcome == Storage.Outcome.NO_SPACE; // After another failure, a part of the frame may have been written.
         }
         return outcome;
     }
@@ -110,7 +111,7 @@ final class SegmentWriter {
                 carried,
                 settings.format().number());
         Frame opening = chain.next(FrameKind.SEGMENT, header.encode());
-        storage.delete(file(next)); // what a crash or a failed write left of it
+        storage.delete(file(next)); // A crash or a failed write may have left a part of it.
         Storage.Outcome outcome = storage.append(file(next), opening.encode(Frame.OPENING));
         if (outcome == Storage.Outcome.WRITTEN) {
             chain = Chain.endingIn(opening);
@@ -128,7 +129,7 @@ final class SegmentWriter {
         return outcome;
     }
 
-    /** What is after the segment that follows on what could be read is of a past that did not happen. */
+    /** After the first new segment, any segment with a higher index belongs to an abandoned start. */
     private void deleteTornSegments() {
         if (!hasBegun) {
             hasBegun = true;
@@ -138,8 +139,8 @@ final class SegmentWriter {
         }
     }
 
-    /** A log that knows nothing of what was before; the old one counts until the new one's first segment is on disk. */
-    Storage.Outcome startOver(LoggedIncarnation newIncarnation) {
+    /** Begins an empty log for a new incarnation. The old log counts until the first new segment is on disk. */
+    Storage.Outcome reset(LoggedIncarnation newIncarnation) {
         TreeMap<RecordTopic, LogRecord> kept = new TreeMap<>(newest);
         long oldSalt = salt;
         LoggedIncarnation oldIncarnation = incarnation;
@@ -158,22 +159,22 @@ final class SegmentWriter {
         return outcome;
     }
 
-    /** A segment that carries on, and says whether all votes of the incarnation are in the log. */
+    /** Begins a segment whose header says whether the log holds all votes of the incarnation. */
     Storage.Outcome vouch(boolean isWhole) {
         LoggedIncarnation before = incarnation;
         incarnation = new LoggedIncarnation(before.nonce(), isWhole);
-        Storage.Outcome outcome = incarnation.equals(before) ? Storage.Outcome.WRITTEN : carryOn();
+        Storage.Outcome outcome = incarnation.equals(before) ? Storage.Outcome.WRITTEN : nextSegment();
         if (outcome != Storage.Outcome.WRITTEN) {
             incarnation = before;
         }
         return outcome;
     }
 
-    /** A segment that carries on, without those that are not needed where there is the state of a checkpoint. */
+    /** Begins a segment, and drops the segments that a checkpoint makes unnecessary. */
     Storage.Outcome cut(Certificate checkpoint) {
         long needed = firstNeededAfter(checkpoint.sequence());
         if (needed <= begin) {
-            return carryOn();
+            return nextSegment();
         }
         TreeMap<RecordTopic, LogRecord> kept = new TreeMap<>(newest);
         Cut oldCut = cut;
@@ -187,17 +188,17 @@ final class SegmentWriter {
         return outcome;
     }
 
-    /** Whether the log was last cut for an older checkpoint, and a cut for this one would drop a segment. */
+    /** Whether the log was last truncated at an older checkpoint, and a truncation at this one would drop a segment. */
     boolean isBehind(Certificate checkpoint) {
         return cut.sequence() < checkpoint.sequence() && begin < firstNeededAfter(checkpoint.sequence());
     }
 
-    /** The next segment of the same log. */
-    Storage.Outcome carryOn() {
+    /** Begins the next segment of the same log. */
+    Storage.Outcome nextSegment() {
         return beginSegment(begin);
     }
 
-    /** The first segment that is needed where everything up to a sequence is not. */
+    /** The first segment that holds a record after this sequence. */
     private long firstNeededAfter(long sequence) {
         for (Map.Entry<Long, Long> segment : segments.entrySet()) {
             if (segment.getValue() > sequence) {
@@ -212,15 +213,15 @@ final class SegmentWriter {
     }
 
     /**
-     * Where a log stands, that is, how it goes on.
+     * The end of a recovered log, at which writing continues.
      *
-     * @param begin the segment that it begins with
+     * @param begin its first segment
      * @param index its last segment
-     * @param bytes how much of that counts
+     * @param bytes the length of the valid part of that segment
      * @param starts how often the replica was started
      * @param segments the highest sequence in each of its segments
-     * @param cut what may be missing at its beginning
-     * @param newest of each topic the newest record
+     * @param cut the checkpoint up to which records may be missing
+     * @param newest the newest record of each topic
      */
     record LogEnd(
             Chain chain,
@@ -233,7 +234,7 @@ final class SegmentWriter {
             Cut cut,
             TreeMap<Long, Long> segments,
             TreeMap<RecordTopic, LogRecord> newest) {
-        /** Of a log that is not there; the first segment will be the one after. */
+        /** The end of a missing log. Its first segment will follow {@code lastIndex}. */
         static LogEnd none(long lastIndex, long lastPosition, long salt, long starts) {
             return new LogEnd(
                     new Chain(lastPosition, 0),

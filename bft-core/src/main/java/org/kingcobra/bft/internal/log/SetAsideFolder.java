@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that a replica has distrusted. Each time has a subfolder {@code set-aside/N}, with a note that says why.
- * The subfolder is called {@code N.moving} until all files are in it, so a crash in between is finished at the next start.
+ * The files that a replica has distrusted. Each incident has a subfolder {@code set-aside/N}, with a note that says
+ * why. The subfolder is called {@code N.moving} until all files are in it, so a crash in between is finished at the
+ * next start.
  */
 public final class SetAsideFolder {
     /** The name within a replica's folder. */
@@ -136,7 +137,7 @@ public final class SetAsideFolder {
                 Maps.filterValues(replaceable, last -> last <= sequence).keySet());
         for (Path folder : covered.subList(0, Math.max(0, covered.size() - COVERED_KEPT))) {
             replaceable.remove(folder);
-            if (Files.exists(folder.resolve(NOTE))) { // Else the operator has taken it away, or wants to keep it.
+            if (Files.exists(folder.resolve(NOTE))) { // Otherwise the operator has removed the folder, or wants to keep it.
                 MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
                 LOG.info(
                         "deleted {}: the checkpoint of batch {} covers it, and newer files are set aside",

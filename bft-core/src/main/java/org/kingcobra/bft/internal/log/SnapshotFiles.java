@@ -27,25 +27,26 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
 /**
- * A replica's snapshots. Each has a file that says who wrote it, at which checkpoint, and of which pages the state consists. The pages are
- * in files of their own, which snapshots share: a snapshot writes what has changed since the one before. A file of pages is given up when
- * half of it is out of date, or when it is no larger than all that is newer. So there are few, and all together are at most twice as
- * large as the state.
+ * A replica's snapshots. Each has a head file with its owner, its checkpoint and the digests of its pages. The pages
+ * are in separate files that snapshots share, so a snapshot writes only the changed pages.
+ *
+ * <p>A page file is compacted when half of it is obsolete, or when it is no larger than all newer data. So there are
+ * few files, and together they are at most twice as large as the state.
  */
 final class SnapshotFiles {
-    /** A file of pages that is as large as this is ended, and stays while half of it is needed. */
+    /** A page file ends at this size, and then stays while half of it is needed. */
     static final int FILE_BYTES = 64 << 20;
 
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** In which file a page is, and how much it takes there. */
-    private record Place(long file, int bytes) {}
+    /** The file that holds a page, and the size of its frame. */
+    private record Location(long file, int bytes) {}
 
     private final Storage storage;
     private final ByteString owner;
     /** The pages of the newest snapshot. */
-    private Map<Digest, Place> places = new LinkedHashMap<>();
-    /** Files of pages by snapshot. */
+    private Map<Digest, Location> locations = new LinkedHashMap<>();
+    /** The page files of each snapshot. */
     private final TreeMap<Long, NavigableSet<Long>> uses = new TreeMap<>();
 
     private final TreeMap<Long, Long> fileBytes = new TreeMap<>();
@@ -66,7 +67,7 @@ final class SnapshotFiles {
         return LogFiles.numbers(storage, LogFiles.SNAPSHOT);
     }
 
-    /** Forgets a snapshot; gives the files that nobody needs without it. */
+    /** Forgets a snapshot, and returns the files that no other snapshot needs. */
     List<String> drop(long sequence) {
         List<String> files = new ArrayList<>();
         files.add(name(sequence));
@@ -79,7 +80,7 @@ final class SnapshotFiles {
         return files;
     }
 
-    /** Files of pages that belong to no snapshot: a crash has left them. */
+    /** The page files that belong to no snapshot. A crash has left them. */
     List<String> unused() {
         TreeSet<Long> unused = new TreeSet<>(LogFiles.numbers(storage, LogFiles.PAGES));
         uses.values().forEach(unused::removeAll);
@@ -99,7 +100,7 @@ final class SnapshotFiles {
         private final List<Page> shared = new ArrayList<>();
 
         private final Recovered.Snapshot snapshot;
-        private final LinkedHashMap<Digest, Place> written;
+        private final LinkedHashMap<Digest, Location> written;
 
         /** The bytes that this snapshot needs of each older file. */
         private final TreeMap<Long, Long> needed = new TreeMap<>();
@@ -113,13 +114,13 @@ final class SnapshotFiles {
             this.written = Maps.newLinkedHashMapWithExpectedSize(
                     snapshot.state().pages().size());
             for (Page page : new LinkedHashSet<>(snapshot.state().pages())) {
-                Place place = places.get(page.digest());
-                if (place == null) {
+                Location location = locations.get(page.digest());
+                if (location == null) {
                     unwritten.add(page);
                 } else {
-                    written.put(page.digest(), place);
+                    written.put(page.digest(), location);
                     shared.add(page);
-                    needed.merge(place.file(), (long) place.bytes(), Long::sum);
+                    needed.merge(location.file(), (long) location.bytes(), Long::sum);
                 }
             }
         }
@@ -128,7 +129,10 @@ final class SnapshotFiles {
             return snapshot;
         }
 
-        /** Writes about so many bytes. Empty while more is left. If there is no room, nothing of the snapshot stays. */
+        /**
+         * Writes about this many bytes. The result is empty while more is left. If the disk is full, the whole snapshot
+         * is deleted.
+         */
         Optional<Storage.Outcome> write(long bytes) {
             long left = bytes;
             Storage.Outcome outcome = Storage.Outcome.WRITTEN;
@@ -150,7 +154,7 @@ final class SnapshotFiles {
         }
 
         private void finish() {
-            places = written;
+            locations = written;
             uses.put(snapshot.sequence(), ImmutableSortedSet.copyOf(files()));
             fileBytes.putAll(newFiles);
             fileBytes.keySet().retainAll(files());
@@ -161,26 +165,26 @@ final class SnapshotFiles {
             storage.delete(name(snapshot.sequence()));
         }
 
-        /** Files of which half is out of date, or that are no larger than all that is newer. */
-        private Set<Long> givenUp() {
+        /** The files to compact: half of each is obsolete, or it is no larger than all newer data. */
+        private Set<Long> compacted() {
             long newer = newFiles.values().stream().mapToLong(bytes -> bytes).sum();
-            TreeSet<Long> givenUp = new TreeSet<>();
+            TreeSet<Long> compacted = new TreeSet<>();
             for (Map.Entry<Long, Long> file : needed.descendingMap().entrySet()) {
                 long size = fileBytes.getOrDefault(file.getKey(), 0L);
                 if (file.getValue() < size / 2 || (size < FILE_BYTES && file.getValue() <= newer)) {
-                    givenUp.add(file.getKey());
+                    compacted.add(file.getKey());
                 }
                 newer += file.getValue();
             }
-            return givenUp;
+            return compacted;
         }
 
-        /** After the new pages come those whose files are given up. */
+        /** The pages of compacted files follow the new pages. */
         private boolean hasUnwritten() {
             if (unwritten.isEmpty() && !shared.isEmpty()) {
-                needed.keySet().removeAll(givenUp());
+                needed.keySet().removeAll(compacted());
                 shared.removeIf(page -> needed.containsKey(
-                        Objects.requireNonNull(places.get(page.digest())).file()));
+                        Objects.requireNonNull(locations.get(page.digest())).file()));
                 unwritten.addAll(shared);
                 shared.clear();
             }
@@ -197,7 +201,7 @@ final class SnapshotFiles {
             Frame frame = chain.next(FrameKind.PIECE, page.bytes());
             chain = Chain.endingIn(frame);
             newFiles.merge(lastFile, (long) frame.bytes(), Long::sum);
-            written.put(page.digest(), new Place(lastFile, frame.bytes()));
+            written.put(page.digest(), new Location(lastFile, frame.bytes()));
             return storage.append(openFile, frame.encode(Frame.OPENING));
         }
 
@@ -261,7 +265,7 @@ final class SnapshotFiles {
                 .filter(certificate -> certificate.sequence() == sequence);
         header.getFilesList().forEach(found::read);
         List<Page> pages = new ArrayList<>();
-        LinkedHashMap<Digest, Place> known = new LinkedHashMap<>();
+        LinkedHashMap<Digest, Location> known = new LinkedHashMap<>();
         for (Frame piece : head.subList(1, head.size())) {
             for (int at = 0; at + Digest.BYTES <= piece.payload().size(); at += Digest.BYTES) {
                 Digest digest = new Digest(piece.payload().substring(at, at + Digest.BYTES));
@@ -270,21 +274,21 @@ final class SnapshotFiles {
                     return Optional.empty();
                 }
                 pages.add(page);
-                known.put(digest, Objects.requireNonNull(found.places.get(digest)));
+                known.put(digest, Objects.requireNonNull(found.locations.get(digest)));
             }
         }
         if (checkpoint.isEmpty() || pages.size() != header.getPages()) {
             return Optional.empty();
         }
-        places = known;
+        locations = known;
         header.getFilesList().forEach(file -> fileBytes.put(file, found.files.getOrDefault(file, 0L)));
         return Optional.of(new Recovered.Snapshot(checkpoint.get(), new StateImage(header.getSummary(), pages)));
     }
 
-    /** What is in files of pages, each read once. */
+    /** The contents of page files. Each file is read once. */
     private final class Pages {
         private final LinkedHashMap<Digest, Page> pages = new LinkedHashMap<>();
-        private final LinkedHashMap<Digest, Place> places = new LinkedHashMap<>();
+        private final LinkedHashMap<Digest, Location> locations = new LinkedHashMap<>();
         private final TreeMap<Long, Long> files = new TreeMap<>();
 
         void read(long file) {
@@ -295,7 +299,7 @@ final class SnapshotFiles {
             for (Frame frame : frames(LogFiles.name(LogFiles.PAGES, file))) {
                 Page page = Page.of(frame.payload());
                 pages.put(page.digest(), page);
-                places.put(page.digest(), new Place(file, frame.bytes()));
+                locations.put(page.digest(), new Location(file, frame.bytes()));
                 bytes += frame.bytes();
             }
             files.put(file, bytes);
@@ -325,7 +329,7 @@ final class SnapshotFiles {
         }
     }
 
-    /** Those of a file that follow on each other, as far as they are intact. */
+    /** The intact chain of frames at the beginning of a file. */
     private List<Frame> frames(String file) {
         ByteString bytes = storage.read(file);
         List<Frame> frames = new ArrayList<>();

@@ -4,36 +4,36 @@ import com.google.protobuf.ByteString;
 import java.util.SortedSet;
 
 /**
- * Where a replica's log and snapshots live: files that grow at their end. What is written is certain to survive a crash only
- * when a sync that was asked for later has been confirmed; asking and confirming are the shell's business.
+ * The files of a replica's log and snapshots, which grow only at their end. A write is durable only after a later sync
+ * has been confirmed. The shell requests and confirms syncs.
  */
 public interface Storage {
-    /** What became of something that was to be written. */
+    /** The outcome of a write. */
     enum Outcome {
         WRITTEN,
-        /** Nothing of it was written: there is no space left. */
+        /** Nothing was written, because no space is left. */
         NO_SPACE,
-        /** The device reports an error; how much was written is not known. */
+        /** The device has reported an error. A part of the bytes may have been written. */
         FAILED
     }
 
-    /** Adds bytes at the end of a file, which is made if there is none. */
+    /** Appends bytes to a file, and creates the file if it is missing. */
     Outcome append(String file, ByteString bytes);
 
     /**
-     * Adds bytes that help and that nothing relies on: no sync has to wait for them. They get to the disk when there is nothing else to
+     * Appends bytes that nothing relies on, so no sync waits for them. They reach the disk when nothing else needs a
      * sync, or after a while.
      */
     default Outcome hint(String file, ByteString bytes) {
         return append(file, bytes);
     }
 
-    /** Removes a file if it is there. */
+    /** Removes a file if it exists. */
     void delete(String file);
 
     SortedSet<String> files();
 
-    /** The whole file as the device gives it, which may not be what was written; empty where there is none. */
+    /** The whole file as the device returns it, which may be corrupt. It is empty if the file is missing. */
     ByteString read(String file);
 
     /**
@@ -42,7 +42,7 @@ public interface Storage {
      */
     Outcome archive(String file, ByteString bytes);
 
-    /** At most {@code length} bytes of an archive file. Fewer where it ends, and none if it is missing. */
+    /** At most {@code length} bytes of an archive file. Fewer if it ends earlier, and none if it is missing. */
     ByteString readArchived(String file, int offset, int length);
 
     /** Takes a damaged file out of the archive. */

@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.message.LogRecordCodec;
  * verified here. It reads on after damage, takes time linear in the bytes, and changes no file.
  */
 public final class VoteReader {
-    /** Where a frame states the length of its payload: after the magic and the kind. */
+    /** The offset of the payload's length in a frame: after the magic and the kind. */
     private static final int LENGTH_OFFSET = Long.BYTES + 1;
 
     /** How often the bytes of a file may be checksummed in vain. Forged headers would otherwise cost quadratic time. */
@@ -38,7 +38,7 @@ public final class VoteReader {
         this.consumer = consumer;
     }
 
-    /** Whether the storage holds a log or a ring, be it readable or not. */
+    /** Whether the storage holds a log or a ring, readable or not. */
     public static boolean hasVotes(Storage storage) {
         return LogSalvage.hasLog(storage) || storage.files().stream().anyMatch(VoteRing::holds);
     }

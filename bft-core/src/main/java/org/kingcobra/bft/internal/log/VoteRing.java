@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.message.LogRecordCodec;
  */
 public final class VoteRing {
     /**
-     * How much a ring holds.
+     * The capacity of a ring.
      *
      * @param fileBytes the most bytes of a file, unless it holds a single larger record
      * @param writeBytes how many bytes gather before they are written
@@ -122,7 +122,7 @@ public final class VoteRing {
             Storage.Outcome outcome = writeToOneFile();
             if (outcome != Storage.Outcome.WRITTEN) {
                 if (outcome == Storage.Outcome.NO_SPACE) {
-                    shrink(); // One file only, because a device frees its room later.
+                    shrink(); // Only one file is deleted, because a device frees its space later.
                 }
                 dropBeyondOneFile();
                 break;
@@ -159,7 +159,7 @@ public final class VoteRing {
         return outcome;
     }
 
-    /** The records that found no room wait for the next write, as far as they would fill one file. */
+    /** The records that found no space wait for the next write, up to the size of one file. */
     private void dropBeyondOneFile() {
         long bytes = unwritten.stream().mapToLong(ByteString::size).sum();
         while (bytes > capacity.fileBytes()) {

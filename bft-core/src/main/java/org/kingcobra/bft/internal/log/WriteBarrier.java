@@ -12,17 +12,19 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.order.Effect;
 
 /**
- * Keeps what a step asks for in order and back until the disk holds what must come before (rule 10): an effect after a
- * record leaves when a sync that began after that record was written is confirmed. One sync serves everything written before it
- * began. Nothing overtakes anything. Where a record finds no room, it and all after it stay until there is; the shell of the
- * replica lets nothing happen to it meanwhile, so that it stops voting before it forgets a vote.
+ * Holds back the effects of a step until the records before them are on disk (rule 10). An effect is released when a
+ * sync that began after those records is confirmed. Effects keep their order.
  *
- * <p>Before anything else leaves, what was there at the start is synced: what can be read after a crash may not yet be on disk.
+ * <p>If a record finds no space, it and everything after it wait. The shell then passes no event to the replica, so the
+ * replica stops voting instead of forgetting a vote.
+ *
+ * <p>The files found at the start are synced before any effect is released. Data that is readable after a crash may not
+ * be on disk yet.
  */
 public final class WriteBarrier {
     private final ReplicaLog log;
     private final Durability durability;
-    /** Each tries to write something and tells whether it was written. */
+    /** The pending writes. Each returns whether it succeeded. */
     private final ArrayDeque<BooleanSupplier> unwritten = new ArrayDeque<>();
 
     private final ArrayDeque<Held> held = new ArrayDeque<>();
@@ -40,15 +42,17 @@ public final class WriteBarrier {
         becomeReady();
     }
 
-    /** Takes the effects of a step; gives those that may happen now, in order. Records are written, not given back. */
+    /**
+     * Takes the effects of a step, and returns those that may run now, in order. Records are written, and not returned.
+     */
     public List<Effect> offer(List<Effect> effects) {
         effects.forEach(effect -> unwritten.add(() -> write(effect)));
         return proceed();
     }
 
     /**
-     * The replica goes on from a state that others gave it. Its log lacks what led there, so all that follows waits for the state
-     * as for a record.
+     * Writes a transferred state. The log lacks the records that led to it, so all later effects wait for it as for a
+     * record.
      */
     public void takeOver(Recovered.Snapshot state) {
         unwritten.add(() -> write(state));
@@ -66,22 +70,22 @@ public final class WriteBarrier {
         return ready.isEmpty() || log.synced() < ready.getAsLong();
     }
 
-    /** Whether a record found no room; then nothing is to happen to the replica but {@link #retry()}. */
+    /** Whether a record found no space. The replica must then get no event until {@link #retry()} succeeds. */
     public boolean isStuck() {
         return !unwritten.isEmpty();
     }
 
-    /** Tries again to write what found no room. */
+    /** Repeats the writes that found no space. */
     public List<Effect> retry() {
         return proceed();
     }
 
-    /** Whether everything that happened so far is on disk, so that a crash takes nothing back. */
+    /** Whether all records are on disk and all effects are released, so that a crash loses nothing. */
     public boolean isAtRest() {
         return unwritten.isEmpty() && held.isEmpty() && log.synced() >= log.writes();
     }
 
-    /** The position after all records so far, for {@link #isOnDisk}. It is empty while a record waits for room. */
+    /** The position after all records so far, for {@link #isOnDisk}. It is empty while a record waits for space. */
     public OptionalLong position() {
         return isStuck() ? OptionalLong.empty() : OptionalLong.of(log.writes());
     }
@@ -91,24 +95,29 @@ public final class WriteBarrier {
         return !isStarting() && log.synced() >= position;
     }
 
-    /** Whether somebody waits for a sync that has not begun. */
+    /** Whether an effect or a snapshot waits for a sync that has not begun. */
     public boolean needsSync() {
         long wanted = isStarting() || log.awaitsSlice() ? log.writes() : needed;
         return asked < wanted && log.synced() < wanted;
     }
 
-    /** Whether the disk is behind, though nobody waits: to be synced when there is time, in ASYNC mode every now and then. */
+    /**
+     * Whether unsynced writes exist, although nothing may wait for them. The shell syncs them when it is idle, or
+     * periodically in ASYNC mode.
+     */
     public boolean wantsSync() {
         return log.wantsSync();
     }
 
-    /** A sync begins; the answer is for {@link #synced}. */
+    /** Notes that a sync begins. Pass the result to {@link #synced}. */
     public long beginSync() {
         asked = log.beginSync();
         return asked;
     }
 
-    /** The sync that began with this answer is confirmed; gives the effects that waited for it. */
+    /**
+     * Confirms the sync for which {@link #beginSync} returned this position. Returns the effects that waited for it.
+     */
     public List<Effect> synced(long position) {
         check(position <= asked, "sync %s confirmed, %s asked for", position, asked);
         log.synced(position);
@@ -116,7 +125,7 @@ public final class WriteBarrier {
         return proceed();
     }
 
-    /** Once nothing that must go first is left to delete, everything up to now has to be on disk. */
+    /** When the deletions of the start are done, all writes so far must be synced before the first effect. */
     private void becomeReady() {
         if (ready.isEmpty() && !log.hasDeletions()) {
             ready = OptionalLong.of(log.writes());

@@ -11,8 +11,8 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.schema.ApiSchema;
 
 /**
- * A typed service as the host sees it: it takes requests by name. {@code org.kingcobra.bft.service.Services} makes these, so
- * no application implements this interface.
+ * A typed service as the executor sees it: it takes requests by name. {@code org.kingcobra.bft.service.Services} makes
+ * these, so no application implements this interface.
  */
 public interface Dispatcher extends Service {
     /**

@@ -28,7 +28,11 @@ import org.kingcobra.bft.state.MalformedStateException;
 public final class KeyCodec<K> implements Codec<SortKey<K>> {
     private final RecordCodec<K> codec;
 
-    /** @throws IllegalArgumentException if the type holds a {@code BigDecimal} or a {@code BigInteger} */
+    /**
+     * Checks that the type has an order.
+     *
+     * @throws IllegalArgumentException if it holds a {@code BigDecimal} or a {@code BigInteger}
+     */
     public KeyCodec(RecordCodec<K> codec) {
         this.codec = codec;
         for (Shape part : codec.parts()) {

@@ -7,10 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key with bytes that sort as the key does. Records sort field by field, and scalars in their natural order. An empty
- * optional or a shorter list comes first. Enums sort by ordinal, and the cases of a sealed interface by name.
- * A {@code UUID} sorts as its text does, and a {@code ByteString} or a generated message by its unsigned bytes.
- * {@link KeyCodec} makes them.
+ * A key with bytes that sort as the key does. {@code ServiceMap} documents the order. {@link KeyCodec} makes these
+ * keys.
  */
 public final class SortKey<K> implements Comparable<SortKey<K>> {
     private final byte[] bytes;

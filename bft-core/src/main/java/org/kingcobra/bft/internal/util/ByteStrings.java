@@ -8,19 +8,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is done with byte strings on the hot path, without the copies and iterators of their own methods. */
+/**
+ * Operations on byte strings for the hot path. They avoid the copies and iterators of {@code ByteString}'s own methods.
+ */
 public final class ByteStrings {
     /** Up to this size, copying bytes costs less than visiting them in place. */
     public static final int COPIED_BYTES_MAX = 256;
 
-    /** Takes bytes in order and keeps none of the arrays that it is shown, nor changes them. */
+    /** Receives bytes in order. It must neither keep nor change the arrays. */
     public interface Sink {
         void take(byte[] array, int offset, int length);
     }
 
     private ByteStrings() {}
 
-    /** Shows a sink all bytes, where they are. */
+    /** Passes all bytes to a sink, without copying them. */
     public static void feed(ByteString bytes, Sink sink) {
         try {
             UnsafeByteOperations.unsafeWriteTo(bytes, new SinkOutput(sink));
@@ -34,7 +36,7 @@ public final class ByteStrings {
         T read(byte[] array, int offset, int length);
     }
 
-    /** Gives a reader all bytes in one piece. Many bytes that lie in one array are not copied. */
+    /** Gives a reader all bytes in one piece. A long string that lies in one array is not copied. */
     public static <T> T view(ByteString bytes, Reader<T> reader) {
         if (bytes.size() > COPIED_BYTES_MAX) {
             List<T> whole = new ArrayList<>(1);
@@ -50,8 +52,8 @@ public final class ByteStrings {
         return reader.read(bytes.toByteArray(), 0, bytes.size());
     }
 
-    /** By unsigned bytes; where one begins like the other, the shorter is the lower. */
-    @SuppressWarnings("ReferenceEquality") // a shortcut: most keys that are found are the same object
+    /** Compares lexicographically by unsigned bytes. A prefix comes before the longer string. */
+    @SuppressWarnings("ReferenceEquality") // Most keys that are found are the same object.
     public static int compare(ByteString one, ByteString other) {
         if (one == other) {
             return 0;

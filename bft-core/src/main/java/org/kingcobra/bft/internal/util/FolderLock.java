@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
-/** The exclusive use of a folder, among the users in this process and in others. */
+/** An exclusive lock on a folder, against other users in this process and in other processes. */
 public final class FolderLock implements Closeable {
     /** On POSIX, closing any descriptor of a file releases the process's lock. So a held file is never opened again. */
     private static final Set<Path> HELD = new ConcurrentSkipListSet<>();
@@ -26,7 +26,7 @@ public final class FolderLock implements Closeable {
     /**
      * Locks a file in an existing folder, and creates the file if need be.
      *
-     * @param user what uses such a folder, for the error message
+     * @param user the kind of user, such as "replica", for the error message
      * @throws IOException if the folder is in use, or the device fails
      */
     public static FolderLock take(Path folder, String name, String user) throws IOException {

@@ -12,9 +12,9 @@ import java.io.IOException;
 
 /** Parses protocol buffers from untrusted senders, with memory in proportion to their length. */
 public final class Wire {
-    /** Any message may have so many fields, nested ones included. */
+    /** The number of fields that any message may have, nested ones included. */
     private static final int FREE_FIELDS = 1 << 16;
-    /** Each further field takes so many bytes on average. */
+    /** A message may have one further field for each run of this many bytes. */
     private static final int BYTES_PER_FIELD = 16;
     /** A parser spends more memory on a field that it does not know. */
     private static final int UNKNOWN_FIELD_WEIGHT = 8;
