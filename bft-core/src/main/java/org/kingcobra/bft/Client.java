@@ -17,7 +17,8 @@ import org.kingcobra.bft.schema.RecordCodec;
  * order in which they were submitted. For an order beyond that, wait for the reply. All methods are safe to call
  * from any thread.
  */
-public interface Client extends AutoCloseable {    /** The public key of this client's identity. */
+public interface Client extends AutoCloseable {
+    /** The public key of this client's identity. */
     ClientId id();
 
     /**

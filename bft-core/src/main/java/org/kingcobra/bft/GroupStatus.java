@@ -103,8 +103,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
 
     /** How many more replicas may fail: f, less the voters that are not ready. If it is negative, the group may stall. */
     public int faultsStillTolerated() {
-        return size().f()
-                - (int) voters().filter(member -> !member.isReady()).count();
+        return size().f() - (int) voters().filter(member -> !member.isReady()).count();
     }
 
     private Stream<MemberStatus> voters() {

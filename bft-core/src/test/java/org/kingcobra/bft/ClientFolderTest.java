@@ -39,13 +39,13 @@ class ClientFolderTest {
     }
 
     @Test
-    void whatWasWrittenIsThereAfterARestart() throws IOException {
+    void entriesSurviveARestart() throws IOException {
         write(ONE);
         write(TWO);
         assertEquals(List.of(ONE, TWO), reopened());
     }
 
-    /** A crash may leave any part of the last entry, or room for it without its bytes. */
+    /** A crash may leave any part of the last entry, or allocate its space without its bytes. */
     @Test
     void anEntryThatACrashCutShortWasNeverWritten() throws IOException {
         write(ONE, TWO);
@@ -61,7 +61,7 @@ class ClientFolderTest {
     }
 
     @Test
-    void damageBeforeTheEndIsAnErrorForItMayHideWhatWasSigned() throws IOException {
+    void damageBeforeTheEndIsAnError() throws IOException {
         write(ONE, TWO);
         byte[] whole = Files.readAllBytes(file());
         for (int at = 0; at < ONE_BYTES; at++) {

@@ -14,7 +14,7 @@ class ReplyTest {
     private record Own(int code, String name) implements Status {}
 
     @Test
-    void aServiceCannotUseTheCodesOfTheHost() {
+    void aServiceCannotUseReservedCodes() {
         Status reserved = new Own(Status.FIRST_SERVICE_CODE - 1, "SOLD_OUT");
 
         assertThrows(IllegalArgumentException.class, () -> Reply.refused(new Own(0, "SOLD_OUT")));
@@ -35,7 +35,7 @@ class ReplyTest {
     }
 
     @Test
-    void whatWasNotDoneIsThrownWithItsStatusAndWhatTheServiceSays() {
+    void orThrowReportsTheStatusAndExplanationOfARefusal() {
         assertSame(Reply.DONE, Reply.DONE.orThrow());
         Reply failed = Reply.refused(CoreStatus.SERVICE_FAILED, "java.lang.NullPointerException");
         CommandFailedException thrown = assertThrows(CommandFailedException.class, failed::orThrow);
@@ -44,7 +44,7 @@ class ReplyTest {
     }
 
     @Test
-    void whatTookEffectAndEndedInAnotherWayIsThrownAsWell() {
+    void orThrowAlsoThrowsForAnEffectiveReplyThatIsNotDone() {
         Reply ended = new Reply(true, OF_SOME_SERVICE, ByteString.EMPTY);
         assertEquals(
                 "STATUS_9999, with effect",

@@ -131,7 +131,9 @@ public final class GroupAuthority {
             throw e;
         }
         checkState(
-                changed.replicaIdOf(key) == replicaId, "the replacement of replica %s was withdrawn or undone", replicaId);
+                changed.replicaIdOf(key) == replicaId,
+                "the replacement of replica %s was withdrawn or undone",
+                replicaId);
         return changed;
     }
 

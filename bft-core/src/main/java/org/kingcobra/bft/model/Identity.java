@@ -3,7 +3,8 @@ package org.kingcobra.bft.model;
 import com.google.protobuf.ByteString;
 
 /** A signer: a key pair whose public key is its {@link ClientId}. Safe for use from many threads. */
-public interface Identity {    /** The public key. */
+public interface Identity {
+    /** The public key. */
     ClientId id();
 
     /**

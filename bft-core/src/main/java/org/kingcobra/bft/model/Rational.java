@@ -108,16 +108,6 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
         return numerator.signum() >= 0 && compareTo(ONE) <= 0;
     }
 
-    /**
-     * Thousandths, rounded down, so that a confidence is never overstated.
-     *
-     * @throws ArithmeticException if they do not fit into an {@code int}
-     */
-    public int inPerMille() {
-        BigInteger[] parts = numerator.multiply(BigInteger.valueOf(PER_MILLE)).divideAndRemainder(denominator);
-        return parts[1].signum() < 0 ? parts[0].intValueExact() - 1 : parts[0].intValueExact();
-    }
-
     @Override
     public int compareTo(Rational other) {
         return numerator.multiply(other.denominator).compareTo(other.numerator.multiply(denominator));

@@ -31,7 +31,7 @@ public interface ArchiveStore {
 
     /** Keeps files on the heap, in arrays so large that the garbage collector does not copy them. */
     final class OnHeap implements ArchiveStore {
-        /** Leaves room for the array's header within 8 MiB. */
+        /** Leaves space for the array's header within 8 MiB. */
         private static final int SLAB_BYTES_MAX = (8 << 20) - 64;
 
         private final TreeMap<Digest, ByteString> files = new TreeMap<>();

@@ -195,10 +195,13 @@ public final class Leases<K extends Comparable<K>> {
                 .filter(candidate -> {
                     boolean isUnused = candidate.lease.usedMicros <= nowMicros - terms.graceMicros;
                     boolean isOfTheLaterHalf = candidate.lease.openedMicros >= laterHalfMicros;
-                    return candidate.share < stake ? isUnused || isOfTheLaterHalf : candidate.share == stake && isUnused;
+                    return candidate.share < stake
+                            ? isUnused || isOfTheLaterHalf
+                            : candidate.share == stake && isUnused;
                 })
                 .min(Comparator.<Standing<K>>comparingLong(Standing::share)
-                        .thenComparingLong(candidate -> -candidate.lease.openedMicros)) // Among equals, the first key wins.
+                        .thenComparingLong(
+                                candidate -> -candidate.lease.openedMicros)) // Among equals, the first key wins.
                 .map(Standing::key);
     }
 
@@ -225,7 +228,8 @@ public final class Leases<K extends Comparable<K>> {
                     Lease lease = leases.get(use.key).orElseThrow();
                     return new Standing<>(shares.getOrDefault(lease.owner, 0L), lease, use.key);
                 })
-                .sorted(Comparator.comparingLong(Standing::share)) // The sort is stable, so equals stay in order of use.
+                .sorted(Comparator.comparingLong(
+                        Standing::share)) // The sort is stable, so equals stay in order of use.
                 .limit(Math.max(1, terms.places / SURPLUS_DIVISOR))
                 .map(Standing::key)
                 .toList();

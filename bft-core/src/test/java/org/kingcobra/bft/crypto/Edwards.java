@@ -6,7 +6,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 
-/** The curve of RFC 8032, 5.1, in slow and obvious arithmetic, so that tests can build what no signer makes. */
+/**
+ * The curve of RFC 8032, 5.1, in slow and obvious arithmetic, so that tests can build signatures that no signer makes.
+ */
 final class Edwards {
     static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
     static final BigInteger L = BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
@@ -88,7 +90,7 @@ final class Edwards {
         return new BigInteger(1, reversed);
     }
 
-    /** RFC 8032, 5.1.3: a point only of its one canonical encoding. */
+    /** RFC 8032, 5.1.3: decodes only the canonical encoding of a point. */
     static Optional<Point> decode(ByteString encoded) {
         BigInteger y = number(encoded).clearBit(255);
         boolean odd = number(encoded).testBit(255);

@@ -121,14 +121,14 @@ class KeyFilesTest {
     }
 
     @Test
-    void aWrongPasswordIsCalledThat() throws Exception {
+    void theErrorNamesAWrongPassword() throws Exception {
         Path file = directory.resolve("alice.p12");
         KeyFiles.write(file, ALICE, PASSWORD);
         refused("expected the password of", () -> KeyFiles.read(file, "battery staple".toCharArray()));
     }
 
     @Test
-    void aFileThatIsNoKeyFileIsCalledThat() throws Exception {
+    void theErrorNamesAFileOfAnotherFormat() throws Exception {
         Path file = directory.resolve("notes.txt");
         refused("expected a PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
         Files.writeString(file, "these are no keys");
@@ -140,7 +140,7 @@ class KeyFilesTest {
     }
 
     @Test
-    void aCutOffOrTouchedFileIsRefused() throws Exception {
+    void aTruncatedOrAlteredFileIsRefused() throws Exception {
         Path file = directory.resolve("alice.p12");
         KeyFiles.write(file, ALICE, PASSWORD);
         byte[] whole = Files.readAllBytes(file);

@@ -37,17 +37,17 @@ class MixedProvidersTest {
                 envelopes.add(envelope(torsion + 1, inKey, torsion));
             }
         }
-        List<BatchExecutor> hosts = SignatureRuleTest.providers().stream()
+        List<BatchExecutor> executors = SignatureRuleTest.providers().stream()
                 .map(Ed25519::new)
                 .map(scheme -> new EnvelopeCheck(GENESIS.groupId(), scheme))
                 .map(check -> new BatchExecutor(GENESIS, check, List.of(Mount.of(Counter::new))))
                 .toList();
-        List<Integer> executed = hosts.stream()
-                .map(host ->
-                        host.apply(DecidedBatch.wrapping(1, envelopes)).leaves().size())
+        List<Integer> executed = executors.stream()
+                .map(executor ->
+                        executor.apply(DecidedBatch.wrapping(1, envelopes)).leaves().size())
                 .toList();
-        assertEquals(1, hosts.stream().map(BatchExecutor::chainHead).distinct().count());
-        assertEquals(1, hosts.stream().map(BatchExecutor::stateRoots).distinct().count());
+        assertEquals(1, executors.stream().map(BatchExecutor::chainHead).distinct().count());
+        assertEquals(1, executors.stream().map(BatchExecutor::stateRoots).distinct().count());
         assertEquals(1, executed.get(0)); // the one without torsion
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.Digest;
 
-/** What an application registers before the JDK's own providers changes neither speed nor formats. */
+/** Providers that an application registers before the JDK's own change neither speed nor formats. */
 class ProviderOrderTest {
     private static final char[] PASSWORD = "correct horse".toCharArray();
     private static final SigningKey ALICE = (SigningKey) Identities.wellKnown("alice");
@@ -49,7 +49,7 @@ class ProviderOrderTest {
     }
 
     @Test
-    void aKeyFileWrittenThenCanBeReadByOthers() throws Exception {
+    void aKeyFileWrittenUnderAnotherProviderOrderIsPortable() throws Exception {
         Path file = directory.resolve("alice.p12");
         putBouncyCastleFirst();
         KeyFiles.write(file, ALICE, PASSWORD);
@@ -61,7 +61,7 @@ class ProviderOrderTest {
     }
 
     @Test
-    void aKeyFileWrittenBeforeCanBeReadThen() throws Exception {
+    void anOlderKeyFileIsReadUnderAnotherProviderOrder() throws Exception {
         Path file = directory.resolve("alice.p12");
         KeyFiles.write(file, ALICE, PASSWORD);
         putBouncyCastleFirst();

@@ -37,8 +37,8 @@ class SignatureRuleTest {
         return all;
     }
 
-    /** What is claimed to be a signature of the message. */
-    private record Claim(String what, ByteString key, ByteString r, BigInteger s) {
+    /** A claimed signature of the message. */
+    private record Claim(String description, ByteString key, ByteString r, BigInteger s) {
         ByteString signature() {
             return r.concat(Edwards.number(s));
         }
@@ -71,9 +71,9 @@ class SignatureRuleTest {
         return signed("torsion " + inKey + " in the key, " + inNonce + " in the nonce", key, r, nonce);
     }
 
-    private static Claim signed(String what, ByteString key, ByteString r, BigInteger nonce) {
+    private static Claim signed(String description, ByteString key, ByteString r, BigInteger nonce) {
         BigInteger k = Edwards.sha512(r, key, MESSAGE.bytes());
-        return new Claim(what, key, r, nonce.add(k.multiply(SECRET)).mod(Edwards.L));
+        return new Claim(description, key, r, nonce.add(k.multiply(SECRET)).mod(Edwards.L));
     }
 
     private static final List<Claim> CLAIMS = claims();
@@ -96,7 +96,7 @@ class SignatureRuleTest {
             valid += expected ? 1 : 0;
             for (SignatureProvider provider : providers()) {
                 boolean answer = new Ed25519(provider).verify(new ClientId(claim.key), MESSAGE, claim.signature());
-                assertEquals(expected, answer, provider.name() + ": " + claim.what);
+                assertEquals(expected, answer, provider.name() + ": " + claim.description);
             }
         }
         assertEquals(1, valid);
@@ -110,7 +110,7 @@ class SignatureRuleTest {
             for (SignatureProvider provider : providers()) {
                 assertFalse(
                         new Ed25519(provider).verify(new ClientId(claim.key), MESSAGE, claim.signature()),
-                        provider.name() + ": " + claim.what);
+                        provider.name() + ": " + claim.description);
             }
         }
     }
@@ -120,7 +120,7 @@ class SignatureRuleTest {
         for (Claim claim : CLAIMS) {
             boolean expected =
                     Edwards.decode(claim.key).filter(Point::isOfPrimeOrder).isPresent();
-            assertEquals(expected, SignatureRule.admitsKey(claim.key.toByteArray()), claim.what);
+            assertEquals(expected, SignatureRule.admitsKey(claim.key.toByteArray()), claim.description);
         }
         for (long times = 0; times < 8; times++) {
             assertFalse(SignatureRule.admitsKey(torsion(times).encoded().toByteArray()), "of small order " + times);
@@ -128,7 +128,7 @@ class SignatureRuleTest {
         assertFalse(SignatureRule.admitsKey(new byte[31]));
     }
 
-    /** The form alone: these are numbers in the place of a signature, and no verifier takes them for one. */
+    /** Checks the form alone. These numbers are not signatures, and no verifier accepts them. */
     @Test
     void theFormHasOneEncodingOfEachNumber() {
         ByteString point = Edwards.BASE.encoded();
@@ -181,7 +181,7 @@ class SignatureRuleTest {
     }
 
     @Test
-    void whatOneProviderSignsEveryOtherAccepts() {
+    void providersAcceptEachOthersSignatures() {
         byte[] seed = SECRET.toByteArray();
         byte[] thirtyTwo = java.util.Arrays.copyOf(seed, 32);
         ClientId signer = new ClientId(ByteString.copyFrom(Ed25519.publicKeyOf(thirtyTwo)));
@@ -210,10 +210,10 @@ class SignatureRuleTest {
         }
     }
 
-    /** Corretto's jar on the class path is for one platform: only there it must not be left out by accident. */
+    /** The Corretto jar on the class path is for one platform. On that platform it must be the provider in use. */
     @Test
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
-    void whereCorrettoRunsItIsTheOneThatIsUsed() {
+    void correttoIsUsedWhereItRuns() {
         assertEquals(3, providers().size());
         assertEquals("Amazon Corretto", Ed25519.fastest().providerName());
     }

@@ -51,12 +51,12 @@ class IdempotencyServiceTest {
         return new IdempotencyKey(id, Digest.ZERO, 0);
     }
 
-    private <R> Answer<R> send(Identity who, Command<R> command) {
-        return group.client(who).submit(command).join();
+    private <R> Answer<R> send(Identity signer, Command<R> command) {
+        return group.client(signer).submit(command).join();
     }
 
-    private Answer<Outcome> count(Identity who, IdempotencyKey key, String text) {
-        return send(who, new ExecuteOnce(key, "note", 1, ByteString.copyFromUtf8(text)));
+    private Answer<Outcome> count(Identity signer, IdempotencyKey key, String text) {
+        return send(signer, new ExecuteOnce(key, "note", 1, ByteString.copyFromUtf8(text)));
     }
 
     private String counted(IdempotencyKey key) {

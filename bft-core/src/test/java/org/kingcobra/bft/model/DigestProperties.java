@@ -18,7 +18,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.internal.util.ByteStrings;
 
-/** A digest is the SHA-256 of what was added, however it was cut and wherever it lies. */
+/** A digest is the SHA-256 of the added bytes, regardless of their pieces and their memory. */
 class DigestProperties {
     /** Short ones, long ones, ropes, and buffers outside the heap. */
     @Provide

@@ -34,7 +34,7 @@ class ColumnProperties {
 
     private record Step(Kind kind, int number, int value) {}
 
-    /** A mark in the journal and what the lists were then. */
+    /** A mark in the journal, and the contents of the lists at that time. */
     private record Mark(int journal, List<Long> longs, List<Integer> ints) {}
 
     /** Both columns on one journal, and the lists that they should equal. */
@@ -103,7 +103,7 @@ class ColumnProperties {
         private void restore() throws MalformedStateException {
             List<Page> longChunks = longs.pages();
             List<Page> intChunks = ints.pages();
-            add(77); // what was there before must not shine through
+            add(77); // Old values must not reappear.
             grow(20_000);
             longs.restore(longChunks);
             ints.restore(intChunks);
@@ -137,7 +137,7 @@ class ColumnProperties {
     }
 
     @Property(tries = 150)
-    void columnsAreWhatListsWouldBe(@ForAll("steps") List<Step> steps) throws MalformedStateException {
+    void columnsBehaveAsLists(@ForAll("steps") List<Step> steps) throws MalformedStateException {
         Pair pair = new Pair();
         for (Step step : steps) {
             pair.take(step);
@@ -153,7 +153,7 @@ class ColumnProperties {
         int mark = pair.journal.mark();
         pair.longs.grow(3 * LongColumn.PAGE_ELEMENTS);
         pair.longs.set(2 * LongColumn.PAGE_ELEMENTS, 5);
-        Digest grown = pair.longs.root(); // digests of pages that then go away
+        Digest grown = pair.longs.root(); // This digests pages that the undo then removes.
         pair.journal.undoTo(mark);
         assertEquals(before, pair.longs.root());
         pair.longs.grow(3 * LongColumn.PAGE_ELEMENTS);
@@ -163,7 +163,7 @@ class ColumnProperties {
     }
 
     @Example
-    void whatWasAppendedAndUndoneDoesNotShineThroughLaterGrowth() {
+    void undoneAppendsDoNotReappearAfterGrowth() {
         Pair pair = new Pair();
         pair.add(5);
         pair.journal.undoTo(0);
@@ -186,7 +186,7 @@ class ColumnProperties {
     }
 
     @Example
-    void elementsOutsideAreABugOfTheCaller() {
+    void anIndexOutOfBoundsThrows() {
         Pair pair = new Pair();
         pair.grow(3);
         assertThrows(IndexOutOfBoundsException.class, () -> pair.longs.get(3));

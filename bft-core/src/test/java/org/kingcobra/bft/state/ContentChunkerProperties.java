@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateSpace.WholeState;
 
-/** States in pieces: all of it, of about one size, and mostly the same after a change. */
+/** Chunks cover the whole state, have about one size, and mostly stay the same after a change. */
 class ContentChunkerProperties {
     private static final int ABOUT_BYTES = 256;
 
@@ -26,7 +26,7 @@ class ContentChunkerProperties {
     }
 
     @Property(tries = 200)
-    void thePiecesAreTheWholeAndOfAboutTheSize(
+    void chunksCoverTheWholeAndHaveAboutTheGivenSize(
             @ForAll long seed,
             @ForAll @IntRange(max = 20_000) int count,
             @ForAll @IntRange(min = 1, max = 600) int about) {
@@ -41,7 +41,7 @@ class ContentChunkerProperties {
     }
 
     @Property(tries = 200)
-    void whatIsPutInSomewhereChangesAFewPieces(
+    void anInsertionChangesOnlyAFewChunks(
             @ForAll long seed,
             @ForAll @IntRange(max = 100_000) int at,
             @ForAll @IntRange(min = 1, max = 2_000) int more) {
@@ -68,7 +68,7 @@ class ContentChunkerProperties {
                 List.of(512, 512, 256), pieces.stream().map(ByteString::size).toList());
     }
 
-    /** Checkpoints are signed over pieces: replicas of one group must all cut alike. */
+    /** Checkpoints are signed over chunks, so all replicas must cut alike. */
     @Example
     void theBordersAreAlwaysTheSame() {
         Digest.Hasher hasher = Digest.hasher();

@@ -15,7 +15,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.kingcobra.bft.model.Digest;
 
-/** States that are kept while the one that they are of goes on, is undone and digested in between. */
+/** Frozen states stay the same while the live state changes, is undone and is digested. */
 class FrozenStateProperties {
     private static final int PAGE_BYTES = 64;
 
@@ -53,7 +53,7 @@ class FrozenStateProperties {
             return frozen;
         }
 
-        /** Each change by itself, as if nothing had been digested before. */
+        /** Applies each change to a new state, in which nothing was digested before. */
         Contents rebuilt() {
             Contents other = new Contents();
             for (int i = 0; i < longs.size(); i++) {
@@ -80,7 +80,7 @@ class FrozenStateProperties {
                 contents.change(random);
             }
             if (random.nextInt(4) == 0) {
-                contents.space.root(); // a question in the middle of a command
+                contents.space.root(); // This asks for pages in the middle of a command.
             }
             if (random.nextInt(4) == 0) {
                 contents.journal.undoTo(0);
@@ -174,7 +174,7 @@ class FrozenStateProperties {
         return image.pages().stream().mapToLong(Page::copiedBytes).sum();
     }
 
-    /** Keys that somebody has chosen so that a page would grow have other digests all the same. */
+    /** Keys that were chosen to make one page grow still have different digests. */
     @Example
     void noPageOfAMapIsLargerThanItMayBeUnlessOneEntryIs() {
         ReplicatedMap<Long, String> map = new ReplicatedMap<>(new Journal(), Codec.LONG, Codec.STRING);

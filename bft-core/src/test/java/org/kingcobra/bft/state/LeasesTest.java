@@ -42,7 +42,7 @@ class LeasesTest {
     }
 
     @Test
-    void nobodyHasMoreThanHerQuota() {
+    void noOwnerExceedsItsQuota() {
         for (int i = 0; i < 3; i++) {
             open("alice " + i, ALICE, 0);
         }
@@ -54,7 +54,7 @@ class LeasesTest {
     }
 
     @Test
-    void keysThatCostNothingYieldToSomebodyWithAStake() {
+    void keysWithoutStakeYieldToAnOwnerWithStake() {
         fillByStrangers(50);
         stakes.put(ALICE, 5L);
 
@@ -67,7 +67,7 @@ class LeasesTest {
     }
 
     @Test
-    void aPlaceInUseDoesNotYieldToAnotherKeyThatCostsNothing() {
+    void aLeaseInUseDoesNotYieldToAKeyWithoutStake() {
         fillByStrangers(0);
 
         assertEquals(Admission.FULL, open("early", ALICE, 99).admission());
@@ -77,7 +77,7 @@ class LeasesTest {
     }
 
     @Test
-    void aStakeCountsOnceForAllPlacesOfItsOwner() {
+    void aStakeCountsOnceForAllLeasesOfItsOwner() {
         stakes.put(ALICE, 6L);
         stakes.put(BOB, 3L);
         for (int i = 0; i < 3; i++) {
@@ -94,7 +94,7 @@ class LeasesTest {
     }
 
     @Test
-    void whatNobodyUsesLapsesLongestUnusedFirst() {
+    void unusedLeasesLapseLongestUnusedFirst() {
         fillByStrangers(1);
         leases.use("stranger 0", 500);
 
@@ -104,7 +104,7 @@ class LeasesTest {
     }
 
     @Test
-    void aCrowdThatComesSuddenlyYieldsBeforeWhatHasBeenInUseForLong() {
+    void aBurstOfNewLeasesYieldsBeforeOldOnesInUse() {
         open("bob", BOB, 1);
         leases.use("bob", 500);
         for (int i = 0; i < 3; i++) {
@@ -115,9 +115,9 @@ class LeasesTest {
         assertEquals(Optional.of("stranger 0"), open("alice", ALICE, 520).displaced());
     }
 
-    /** Use is written down rarely, so that of a place that was opened an hour ago nobody knows whether it was used. */
+    /** Use is recorded rarely, so it is unknown whether a lease that was opened an hour ago was used. */
     @Test
-    void ofEqualsThePlaceThatWasOpenedLastYields() {
+    void amongEqualsTheNewestLeaseYields() {
         open("bob", BOB, 1);
         for (int i = 0; i < 3; i++) {
             open("stranger " + i, client(10 + i), 2 + i);
@@ -128,7 +128,7 @@ class LeasesTest {
     }
 
     @Test
-    void aFewCoinsDoNotTakeThePlacesThatWereInUseBefore() {
+    void aSmallStakeDoesNotDisplaceOlderLeasesInUse() {
         open("bob", BOB, 1);
         open("bob's other", BOB, 2);
         open("stranger 0", client(10), 3);
@@ -146,7 +146,7 @@ class LeasesTest {
     }
 
     @Test
-    void whatAServiceRemembersMakesRoomFromTheWeakestOn() {
+    void theSurplusBeginsWithTheWeakestOwners() {
         stakes.put(ALICE, 5L);
         open("alice", ALICE, 0);
         open("bob 1", BOB, 1);
@@ -159,7 +159,7 @@ class LeasesTest {
     }
 
     @Test
-    void aPlaceThatWasTakenBeforeTheGroupKnewTheTimeDoesNotLapseWhenItDoes() {
+    void aLeaseFromBeforeTheFirstAgreedTimeDoesNotLapseAtOnce() {
         fillByStrangers(0);
 
         assertEquals(List.of(), leases.lapsed(5_000, 10));
@@ -168,7 +168,7 @@ class LeasesTest {
     }
 
     @Test
-    void aPlaceThatIsTakenCannotBeAskedForAgain() {
+    void aKeyWithALeaseCannotOpenAnother() {
         open("alice", ALICE, 0);
 
         assertThrows(BrokenInvariantError.class, () -> open("alice", BOB, 0));

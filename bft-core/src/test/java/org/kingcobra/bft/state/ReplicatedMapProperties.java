@@ -104,7 +104,7 @@ class ReplicatedMapProperties {
     }
 
     @Property(tries = 500)
-    void aMapIsWhatASortedMapWouldBe(@ForAll("steps") List<Step> steps) throws MalformedStateException {
+    void aMapBehavesAsASortedMap(@ForAll("steps") List<Step> steps) throws MalformedStateException {
         State state = new State();
         for (Step step : steps) {
             state.take(step);
@@ -120,7 +120,7 @@ class ReplicatedMapProperties {
     }
 
     @Example
-    void anEntryOfNothingSurvivesASnapshot() throws MalformedStateException {
+    void anEmptyEntrySurvivesASnapshot() throws MalformedStateException {
         State state = new State();
         state.map.put("", "");
         State copy = new State();

@@ -55,7 +55,7 @@ class StateSpaceTest {
     }
 
     @Test
-    void whatAStateMachineThrowsOnRestoringIsMalformedState() throws MalformedStateException {
+    void anExceptionDuringARestoreMeansMalformedState() throws MalformedStateException {
         space.whole("number", () -> ByteString.copyFromUtf8("1"), bytes -> Integer.parseInt(bytes.toStringUtf8()));
         List<Page> pages = new ArrayList<>();
         SpaceSummary summary = summary(pages);
@@ -65,9 +65,9 @@ class StateSpaceTest {
                 () -> space.restore(StateImage.SpaceLayout.of(summary), pages.iterator()));
     }
 
-    /** It has no bytes that it would come back from. */
+    /** An unpaired surrogate has no encoding. */
     @Test
-    void halfACharacterIsNoText() {
+    void anUnpairedSurrogateIsRefused() {
         ReplicatedMap<String, Long> map = space.map("map", Codec.STRING, Codec.LONG);
         String half = "smile \uD83D\uDE00".substring(0, 7);
         assertThrows(IllegalArgumentException.class, () -> map.put(half, 1L));
@@ -147,7 +147,7 @@ class StateSpaceTest {
             longs.add(i);
             cell.set("value " + i);
         }
-        assertEquals(5_002, journal.mark()); // of the column, one record before the mark and one after it
+        assertEquals(5_002, journal.mark()); // The column has one record before the mark, and one after it.
         journal.undoTo(mark);
         assertEquals(2, longs.size());
         assertEquals("value 1", cell.get());

@@ -134,7 +134,7 @@ class EventNetServiceTest {
     }
 
     @Test
-    void aFloodPushesOutOnlyItsOwnEventsAndStampsGoOn() {
+    void aFloodDisplacesOnlyItsOwnEventsAndStampsContinue() {
         call(ALICE, new CreateNet("a", Collections.nCopies(64, ALICE.id())));
         call(ALICE, append(1));
         EventStamp first = call(ALICE, append(0)).stamp();
@@ -148,7 +148,7 @@ class EventNetServiceTest {
     }
 
     @Test
-    void placesAreLimitedAndUnusedNetsYieldOrLapse() {
+    void netsAreLimitedAndUnusedOnesYieldOrLapse() {
         replica.advanceTo(DAY_MICROS);
         IntStream.range(0, 64)
                 .forEach(i -> call(i < 8 ? ALICE : ServiceHarness.identity("owner " + i / 8), create("n" + i)));

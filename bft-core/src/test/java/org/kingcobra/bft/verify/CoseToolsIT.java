@@ -89,7 +89,7 @@ class CoseToolsIT {
         add("other-path", changed(batch, 2, 70), "2 of 4 replicas signed: REFUSED");
     }
 
-    /** A file in which one part has a bit flipped, so many bytes before its end. */
+    /** A file in which one part has a bit flipped, at a distance from its end. */
     private static ByteString changed(SampleReceipts batch, int part, int bytesBeforeEnd) {
         List<ByteString> parts = new ArrayList<>(batch.parts(0, QUORUM));
         byte[] bytes = parts.get(part).toByteArray();

@@ -163,7 +163,8 @@ public final class StoredGroup {
     private void requireOneHistory() throws IOException {
         List<StoredHistory> used = candidates.stream()
                 .filter(candidate -> candidate.extent().decided() > 0
-                        && candidate.extent().certificates().stream().anyMatch(certificate -> isValid(certificate, candidate)))
+                        && candidate.extent().certificates().stream()
+                                .anyMatch(certificate -> isValid(certificate, candidate)))
                 .toList();
         if (used.stream()
                         .map(candidate -> List.of(candidate.group().genesis(), candidate.history()))
@@ -205,7 +206,9 @@ public final class StoredGroup {
     private static String describe(List<StoredHistory> candidates) {
         Map<String, Long> reach = new TreeMap<>();
         candidates.forEach(candidate -> reach.merge(
-                candidate.source() + ": history " + candidate.history(), candidate.extent().decided(), Math::max));
+                candidate.source() + ": history " + candidate.history(),
+                candidate.extent().decided(),
+                Math::max));
         return Joiner.on("; ").withKeyValueSeparator(" up to batch ").join(reach);
     }
 
@@ -224,7 +227,10 @@ public final class StoredGroup {
 
     /** The highest batch that any of the files knows of, decided or not. */
     public long votedSequence() {
-        return candidates.stream().mapToLong(candidate -> candidate.extent().voted()).max().orElseThrow();
+        return candidates.stream()
+                .mapToLong(candidate -> candidate.extent().voted())
+                .max()
+                .orElseThrow();
     }
 
     /**
@@ -248,7 +254,8 @@ public final class StoredGroup {
         Optional<Restored> best = Optional.empty();
         Set<String> problems = new LinkedHashSet<>();
         for (StoredHistory candidate : candidates) {
-            long claimed = isWhole ? candidate.extent().decided() : candidate.extent().checkpoint();
+            long claimed =
+                    isWhole ? candidate.extent().decided() : candidate.extent().checkpoint();
             if (best.isPresent() && best.get().host().sequence() >= claimed) {
                 continue;
             }
@@ -271,7 +278,8 @@ public final class StoredGroup {
         return best.get();
     }
 
-    private Restored restore(StoredHistory candidate, List<Mount> mounts, boolean isWhole) throws MalformedStateException {
+    private Restored restore(StoredHistory candidate, List<Mount> mounts, boolean isWhole)
+            throws MalformedStateException {
         Genesis genesis = group.genesis();
         Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(candidate.history());
         // Unlike a replica, this reader verifies each envelope. A command that a whole quorum has forged shows as a

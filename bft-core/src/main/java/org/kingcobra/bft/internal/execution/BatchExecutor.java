@@ -479,7 +479,8 @@ public final class BatchExecutor {
         if (summary.getSpacesCount() == 0
                 || summary.getSequence() < 0
                 || summary.getChainHead().size() != Digest.BYTES) {
-            throw new MalformedStateException("expected a state with a sequence, a chain head and the executor's own space");
+            throw new MalformedStateException(
+                    "expected a state with a sequence, a chain head and the executor's own space");
         }
         Iterator<Page> pages = image.pages().iterator();
         env.state.space.restore(layout.get(0), pages);

@@ -99,7 +99,8 @@ public final class BatchValidation implements Validation {
 
     /** Whether the envelope may be in the next batch. */
     private boolean isOpen(Envelope envelope) {
-        return !executor.get().isSpent(envelope) && envelope.isPossibleAt(executor.get().sequence() + 1);
+        return !executor.get().isSpent(envelope)
+                && envelope.isPossibleAt(executor.get().sequence() + 1);
     }
 
     @Override

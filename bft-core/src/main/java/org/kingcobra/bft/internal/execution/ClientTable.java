@@ -349,7 +349,8 @@ final class ClientTable implements ReplicatedCollection {
         evicted.subMap(
                         new WindowKey(new ClientInstance(key, Long.MIN_VALUE), 0),
                         new WindowKey(new ClientInstance(key, Long.MAX_VALUE), Long.MAX_VALUE))
-                .forEach((eviction, window) -> { if (eviction.sequence() > batch) {
+                .forEach((eviction, window) -> {
+                    if (eviction.sequence() > batch) {
                         then.add(window);
                     }
                 });
@@ -404,7 +405,9 @@ final class ClientTable implements ReplicatedCollection {
         @Override
         public ByteString encodeKey(WindowKey window) {
             ByteString key = window.owner().client().key().concat(Codec.LONG.encode(window.sequence()));
-            return window.owner().id() == 0 ? key : key.concat(Codec.LONG.encode(window.owner().id()));
+            return window.owner().id() == 0
+                    ? key
+                    : key.concat(Codec.LONG.encode(window.owner().id()));
         }
 
         @Override

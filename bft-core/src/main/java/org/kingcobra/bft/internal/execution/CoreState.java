@@ -33,7 +33,6 @@ final class CoreState {
     /** The name of its space. It is part of every state root and snapshot, so it cannot change. */
     static final String NAME = "host";
 
-
     /** A state holds these collections only once they are used, so an older state can still be restored. */
     private static final ImmutableSet<String> ADDED_LATER = ImmutableSet.<String>builder()
             .addAll(ServiceVersions.COLLECTIONS)

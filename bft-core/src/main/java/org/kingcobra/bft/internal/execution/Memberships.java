@@ -86,7 +86,11 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
         return new Memberships(
                 last,
                 new MembershipChange(
-                        Math.addExact(last.id(), 1), begin(sequence, rules), last.nonces(), last.configuredAt(), skipped),
+                        Math.addExact(last.id(), 1),
+                        begin(sequence, rules),
+                        last.nonces(),
+                        last.configuredAt(),
+                        skipped),
                 rejoinedAt);
     }
 
@@ -120,7 +124,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
     }
 
     private static MembershipChange decode(MembershipProto membership, int replicaCount) {
-        int expected = membership.getConfiguredAt() == 0 ? replicaCount : Math.max(replicaCount, membership.getNoncesCount());
+        int expected =
+                membership.getConfiguredAt() == 0 ? replicaCount : Math.max(replicaCount, membership.getNoncesCount());
         return new MembershipChange(
                 membership.getId(),
                 membership.getFirstSequence(),
@@ -130,7 +135,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
     }
 
     private static <T> List<T> sized(List<T> list, int replicaCount) {
-        checkArgument(list.size() == replicaCount, "expected one for each of %s replicas, got %s", replicaCount, list.size());
+        checkArgument(
+                list.size() == replicaCount, "expected one for each of %s replicas, got %s", replicaCount, list.size());
         return list;
     }
 

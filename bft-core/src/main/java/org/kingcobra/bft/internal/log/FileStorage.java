@@ -385,7 +385,8 @@ public final class FileStorage implements Storage, AutoCloseable {
     }
 
     /** Any error is reported to the waiting callers as a failure of the device. */
-    @SuppressWarnings("IllegalCatch") // This is the bottom of a thread. The failure is reported, and nothing is written any more.
+    @SuppressWarnings(
+            "IllegalCatch") // This is the bottom of a thread. The failure is reported, and nothing is written any more.
     private Optional<Throwable> perform(Work work, List<GrowingFile> synced) {
         try {
             if (work.isShort()) {

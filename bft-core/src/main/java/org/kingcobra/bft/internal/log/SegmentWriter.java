@@ -86,7 +86,8 @@ final class SegmentWriter {
             need.topic().ifPresent(topic -> newest.put(topic, entry));
             segments.merge(index, need.sequence(), Math::max);
         } else {
-            isOpen = outcome == Storage.Outcome.NO_SPACE; // After another failure, a part of the frame may have been written.
+            isOpen = outcome
+                    == Storage.Outcome.NO_SPACE; // After another failure, a part of the frame may have been written.
         }
         return outcome;
     }

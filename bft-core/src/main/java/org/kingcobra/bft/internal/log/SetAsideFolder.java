@@ -137,7 +137,8 @@ public final class SetAsideFolder {
                 Maps.filterValues(replaceable, last -> last <= sequence).keySet());
         for (Path folder : covered.subList(0, Math.max(0, covered.size() - COVERED_KEPT))) {
             replaceable.remove(folder);
-            if (Files.exists(folder.resolve(NOTE))) { // Otherwise the operator has removed the folder, or wants to keep it.
+            if (Files.exists(
+                    folder.resolve(NOTE))) { // Otherwise the operator has removed the folder, or wants to keep it.
                 MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
                 LOG.info(
                         "deleted {}: the checkpoint of batch {} covers it, and newer files are set aside",

@@ -14,14 +14,14 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.kingcobra.bft.model.GroupSize;
 
-/** ENGINE 12: agreed time is the maximum of itself and the (f+1)-th largest of the latest readings. */
+/** Rule 12: agreed time is the maximum of itself and the (f+1)-th largest of the latest readings. */
 class AgreedTimeProperties {
     private record Reading(int replica, long micros) {}
 
     private static final List<Integer> SIZES = List.of(1, 2, 3, 4, 5, 6, 7, 10);
 
     @Property
-    void itNeverGoesBackAndEqualsTheDefinition(@ForAll("sizes") int n, @ForAll("readings") List<Reading> readings) {
+    void agreedTimeNeverGoesBackAndEqualsItsDefinition(@ForAll("sizes") int n, @ForAll("readings") List<Reading> readings) {
         AgreedTime time = AgreedTime.none(new GroupSize(n));
         List<Long> latest = new ArrayList<>(Collections.nCopies(n, AgreedTime.NONE));
         for (Reading reading : readings) {
@@ -35,7 +35,7 @@ class AgreedTimeProperties {
         }
     }
 
-    /** The largest moment that so many of the readings have reached, by counting rather than by sorting. */
+    /** The largest moment that this many readings have reached, by counting rather than by sorting. */
     private static long reachedByAtLeast(int replicas, List<Long> latest) {
         return latest.stream()
                 .filter(moment ->
@@ -45,7 +45,7 @@ class AgreedTimeProperties {
     }
 
     @Property
-    void fLiarsCannotPushItBeyondTheLargestReadingOfACorrectReplica(
+    void faultyReplicasCannotPushTimeBeyondEveryCorrectReading(
             @ForAll("sizes") int n, @ForAll("readings") List<Reading> readings) {
         int f = new GroupSize(n).f();
         AgreedTime time = AgreedTime.none(new GroupSize(n));
@@ -53,41 +53,41 @@ class AgreedTimeProperties {
         for (Reading reading : readings) {
             int replica = reading.replica % n;
             boolean lies = replica < f;
-            long told = lies
+            long reported = lies
                     ? Math.max(reading.micros, Long.MAX_VALUE - 1_000 + Math.floorMod(reading.micros, 1_000))
                     : reading.micros;
-            time = time.after(replica, told);
-            largestCorrect = lies ? largestCorrect : Math.max(largestCorrect, told);
+            time = time.after(replica, reported);
+            largestCorrect = lies ? largestCorrect : Math.max(largestCorrect, reported);
             assertTrue(time.nowMicros() <= largestCorrect);
         }
     }
 
     @Property
-    void fLiarsCannotHoldItBackBehindEveryCorrectReplica(
+    void faultyReplicasCannotHoldTimeBelowEveryCorrectReading(
             @ForAll("sizes") int n, @ForAll("readings") List<Reading> readings) {
         int f = new GroupSize(n).f();
         AgreedTime time = AgreedTime.none(new GroupSize(n));
         List<Long> correct = new ArrayList<>(Collections.nCopies(n - f, AgreedTime.NONE));
         for (Reading reading : readings) {
-            int replica = f + reading.replica % (n - f); // the liars say nothing at all
+            int replica = f + reading.replica % (n - f); // The faulty replicas report nothing.
             time = time.after(replica, reading.micros);
             correct.set(replica - f, reading.micros);
         }
         assertTrue(time.nowMicros() >= Collections.min(correct));
     }
 
-    /** Any number of replicas, one after the other, each put right before the next is wrong. */
+    /** Any number of replicas have a wrong clock in turn. Each is corrected before the next goes wrong. */
     @Property
-    void accidentsOfClocksDoNotAddUp(@ForAll("sizes") int n, @ForAll("accidents") List<Reading> accidents) {
+    void successiveClockFaultsDoNotAddUp(@ForAll("sizes") int n, @ForAll("accidents") List<Reading> accidents) {
         int f = new GroupSize(n).f();
         AgreedTime time = AgreedTime.none(new GroupSize(n));
         long correctMicros = 1;
         for (Reading accident : accidents) {
             int replica = accident.replica % n;
             time = f > 0 ? time.after(replica, accident.micros) : time;
-            for (int told = 0; told < n; told++) {
+            for (int reported = 0; reported < n; reported++) {
                 correctMicros++;
-                time = time.after((replica + told) % n, correctMicros);
+                time = time.after((replica + reported) % n, correctMicros);
                 assertTrue(time.nowMicros() <= correctMicros, time + " at " + correctMicros);
             }
             assertTrue(time.nowMicros() > correctMicros - n, time + " at " + correctMicros);

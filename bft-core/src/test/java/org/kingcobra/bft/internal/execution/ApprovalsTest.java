@@ -54,11 +54,11 @@ class ApprovalsTest {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         expect(APPROVAL_RECORDED, group.order(BEN, AuthorityCommands.permit(STRANGER)));
-        assertTrue(group.host.permits(STRANGER));
+        assertTrue(group.executor.permits(STRANGER));
         group.transferState();
         expect(DONE, group.order(CAT, CLOSE));
-        assertFalse(group.host.permits(STRANGER));
-        assertTrue(group.host.permits(BEN.id()));
+        assertFalse(group.executor.permits(STRANGER));
+        assertTrue(group.executor.permits(BEN.id()));
     }
 
     @Test
@@ -66,10 +66,10 @@ class ApprovalsTest {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         expect(NOT_THE_AUTHORITY, group.order(AUTHORITY, CLOSE));
         expect(DONE, group.order(BEN, CLOSE));
-        assertTrue(group.host.permits(AUTHORITY.id()));
+        assertTrue(group.executor.permits(AUTHORITY.id()));
         expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.revoke(AUTHORITY.id())));
         expect(DONE, group.order(BEN, AuthorityCommands.revoke(AUTHORITY.id())));
-        assertFalse(group.host.permits(AUTHORITY.id()));
+        assertFalse(group.executor.permits(AUTHORITY.id()));
     }
 
     @Test
@@ -86,14 +86,14 @@ class ApprovalsTest {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         ByteString withheld = group.envelope(BEN, CoreCommands.TAG, CLOSE.in(1));
         expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.move(0, "a:1")));
-        assertEquals(Optional.empty(), group.host.toEndorse(KEYS.get(0).id()));
+        assertEquals(Optional.empty(), group.executor.toEndorse(KEYS.get(0).id()));
         expect(DONE, group.order(CAT, AuthorityCommands.move(0, "a:1")));
         group.endorseAll();
 
         expect(CONFIGURATION_CHANGED, group.order(withheld));
         expect(CONFIGURATION_CHANGED, group.order(BEN, CLOSE.in(3)));
         expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));
-        assertEquals(Optional.of(TWO_OF_THREE), group.host.configuration().authority());
+        assertEquals(Optional.of(TWO_OF_THREE), group.executor.configuration().authority());
     }
 
     @Test
@@ -132,7 +132,7 @@ class ApprovalsTest {
     void theSignedChainProvesKeysAndThreshold() {
         ConfigurationChain root = ConfigurationChain.of(GENESIS);
         assertEquals(Optional.of(Authority.of(AUTHORITY.id())), root.newest().authority());
-        Configuration proven = root.extendedBy(group.host.configurations().linksAfter(0), Ed25519.fastest())
+        Configuration proven = root.extendedBy(group.executor.configurations().linksAfter(0), Ed25519.fastest())
                 .newest();
         assertEquals(Optional.of(TWO_OF_THREE), proven.authority());
         for (Authority other : List.of(

@@ -14,13 +14,13 @@ class BatchEntryTest {
     /** Otherwise a client whose two requests share a fingerprint would get a receipt for one with the answer to the other. */
     @Test
     void onlyTheBatchThatExecutesARequestNamesIt() {
-        BatchExecutor host = ServiceHarness.with(Register.MOUNT).unwrap(BatchExecutor.class);
+        BatchExecutor executor = ServiceHarness.with(Register.MOUNT).unwrap(BatchExecutor.class);
         ByteString envelope = new EnvelopeSigner(ServiceHarness.groupId(), ServiceHarness.identity("alice"))
                 .sign(1, 1, List.of(new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("hello"))));
-        Execution.Answer first = host.apply(DecidedBatch.wrapping(1, List.of(envelope.toByteArray())))
+        Execution.Answer first = executor.apply(DecidedBatch.wrapping(1, List.of(envelope.toByteArray())))
                 .leaves()
                 .get(0);
-        Execution.Answer again = host.apply(DecidedBatch.wrapping(2, List.of(envelope.toByteArray())))
+        Execution.Answer again = executor.apply(DecidedBatch.wrapping(2, List.of(envelope.toByteArray())))
                 .leaves()
                 .get(0);
 

@@ -19,7 +19,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** Equal batches give equal states, replies and digests, on whichever replica and after whichever restart. */
+/** Equal batches give equal states, replies and digests, on any replica and after any restart. */
 class BatchExecutorProperties {
     private static final List<Identity> REPLICAS = List.of("replica 0", "replica 1", "replica 2", "replica 3").stream()
             .map(ServiceHarness::identity)
@@ -31,54 +31,54 @@ class BatchExecutorProperties {
             REPLICAS.stream().map(Identity::id).toList());
     private static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
-    /** What somebody puts into a batch. */
+    /** One envelope of a batch. */
     private record Request(int client, int number, int floor, int kind, int value) {
         byte[] envelope() {
             if (kind == 9) {
                 return new byte[] {(byte) value};
             }
-            Identity who = CLIENTS.get(client);
+            Identity signer = CLIENTS.get(client);
             ByteString payload = kind < 3
                     ? CoreCommands.clockReading(value * 1_000L)
                     : ByteString.copyFromUtf8("abrx".charAt(value % 4) + " " + value);
             RequestedOperation operation = new RequestedOperation(kind < 3 ? CoreCommands.TAG : Register.TAG, payload);
-            return new EnvelopeSigner(GENESIS.groupId(), who)
+            return new EnvelopeSigner(GENESIS.groupId(), signer)
                     .sign(number, Math.min(floor, number), List.of(operation, operation))
                     .toByteArray();
         }
     }
 
     @Property(tries = 60)
-    void twoHostsAndOneRestoredInMidwayNeverDiffer(@ForAll("batches") List<List<Request>> batches)
+    void twoExecutorsAndARestoredOneNeverDiverge(@ForAll("batches") List<List<Request>> batches)
             throws MalformedStateException {
-        BatchExecutor one = host();
-        BatchExecutor two = host();
-        BatchExecutor restored = host();
+        BatchExecutor one = newExecutor();
+        BatchExecutor two = newExecutor();
+        BatchExecutor restored = newExecutor();
         for (List<Request> requests : batches) {
             DecidedBatch batch = DecidedBatch.wrapping(
                     one.sequence() + 1, requests.stream().map(Request::envelope).toList());
             restored.restore(one.snapshot());
             assertEquals(one.stateRoots(), restored.stateRoots());
             Execution first = one.apply(batch);
-            assertEquals(told(first), told(two.apply(batch)));
-            assertEquals(told(first), told(restored.apply(batch)));
+            assertEquals(reported(first), reported(two.apply(batch)));
+            assertEquals(reported(first), reported(restored.apply(batch)));
             assertEquals(one.stateRoots(), restored.stateRoots());
         }
-        // the roots of host two were never brought up to date on the way
+        // The second executor never computed its roots on the way.
         assertEquals(one.stateRoots(), two.stateRoots());
         assertEquals(one.snapshot(), two.snapshot());
         assertEquals(one.agreedTimeMicros(), two.agreedTimeMicros());
     }
 
-    private static List<Object> told(Execution execution) {
-        List<Object> told = new ArrayList<>(execution.leaves());
-        told.add(execution.sequence());
-        told.add(execution.chainHead());
-        told.add(execution.tree().root());
-        return told;
+    private static List<Object> reported(Execution execution) {
+        List<Object> reported = new ArrayList<>(execution.leaves());
+        reported.add(execution.sequence());
+        reported.add(execution.chainHead());
+        reported.add(execution.tree().root());
+        return reported;
     }
 
-    private static BatchExecutor host() {
+    private static BatchExecutor newExecutor() {
         return new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
     }
 

@@ -73,7 +73,7 @@ class BatchExecutorTest {
     }
 
     @Test
-    void operationsBehindResultsThatFillAnAnswerAreAheadAndRunWhenAskedAgain() {
+    void operationsAfterAFullAnswerAreAheadAndRunWhenResent() {
         int fit = Limits.ENVELOPE_RESULT_BYTES_MAX / Limits.RESULT_BYTES_MAX;
         List<Reply> replies = harness.order(envelope(1, 1, nCopies(fit + 2, "long")));
         assertTrue(replies.subList(0, fit).stream().allMatch(Reply::isDone));
@@ -83,7 +83,7 @@ class BatchExecutorTest {
     }
 
     @Test
-    void manyRetriesOfALargeAnswerInOneBatchAreAheadBeyondTheBatchsRoom() {
+    void retriesOfALargeAnswerAreAheadBeyondTheLimitOfABatch() {
         ByteString envelope = envelope(1, 1, nCopies(4, "long"));
         List<Reply> replies = harness.orderTogether(Collections.nCopies(20, envelope));
         int answered = 4 * (Limits.BATCH_ANSWER_BYTES_MAX / Limits.ENVELOPE_RESULT_BYTES_MAX);
@@ -91,9 +91,9 @@ class BatchExecutorTest {
         assertTrue(replies.subList(answered, 80).stream().allMatch(reply -> reply.is(CoreStatus.AHEAD)));
     }
 
-    /** Else few bytes of commands could fill the memory of all replicas. */
+    /** Otherwise a few bytes of commands could fill the memory of all replicas. */
     @Test
-    void whatABatchPublishesTakesRoomAsAnswersDo() {
+    void publishedEventsCountTowardsTheAnswerLimitOfABatch() {
         int published = Limits.BATCH_ANSWER_BYTES_MAX / (2 * Limits.RESULT_BYTES_MAX);
         List<Reply> replies = harness.order(envelope(1, 1, nCopies(published + 1, "news")));
         assertTrue(replies.subList(0, published).stream().allMatch(Reply::isDone));
@@ -102,7 +102,7 @@ class BatchExecutorTest {
     }
 
     @Test
-    void aServiceThatFailsWhenTimeAdvancesKeepsNeitherTheClockNorOthersFromGoingOn() {
+    void aServiceThatFailsWhenTimeAdvancesStopsNeitherTheClockNorOtherServices() {
         harness.expectingFailures().execute(ALICE, Notes.TAG, text("fail at 1000"));
         Reply reading = harness.advanceTo(1_000);
         assertTrue(reading.effective() && reading.is(CoreStatus.SERVICE_FAILED));
@@ -153,9 +153,9 @@ class BatchExecutorTest {
                 List.of(1L, 2L), harness.events().stream().map(e -> e.number()).toList());
     }
 
-    /** Else every name that a client thinks of would be kept for ever. */
+    /** Otherwise every topic that a client invents would be kept for ever. */
     @Test
-    void topicsThatAreSilentForLongAreForgottenAndTheirNumbersGoOn() {
+    void idleTopicsAreForgottenAndTheirNumbersContinue() {
         harness.execute(ALICE, Notes.TAG, text("buy milk"));
         harness.execute(ALICE, Notes.TAG, text("buy eggs"));
         for (int batch = 0; batch * 4_096 <= EventNumbers.TOPICS_MAX; batch++) {
@@ -179,7 +179,7 @@ class BatchExecutorTest {
     }
 
     @Test
-    void onlyAReplicaCanTellTheTimeAndItNeverGoesBack() {
+    void onlyReplicasReportClocksAndTimeNeverGoesBack() {
         assertTrue(harness.execute(ALICE, CoreCommands.TAG, CoreCommands.clockReading(5))
                 .is(CoreStatus.NOT_A_REPLICA));
         harness.advanceTo(1_000);
@@ -188,7 +188,7 @@ class BatchExecutorTest {
         assertEquals(1_000, harness.agreedTimeMicros());
     }
 
-    /** Else a leader could keep a reading from when the clock was wrong, and have it count when it likes. */
+    /** Otherwise a leader could keep a reading of a wrong clock, and order it later. */
     @Test
     void aReadingThatWasOvertakenByALaterOneDoesNotCount() {
         Identity replica = ServiceHarness.identity("replica 0");
@@ -205,7 +205,7 @@ class BatchExecutorTest {
     }
 
     @Test
-    void aRestoredCopyGoesOnExactlyAsTheOriginal() {
+    void aRestoredCopyContinuesExactlyAsTheOriginal() {
         harness.execute(ALICE, Notes.TAG, text("buy milk"));
         harness.advanceTo(1_000);
         ServiceHarness copy = harness.restoredCopy();
@@ -251,7 +251,7 @@ class BatchExecutorTest {
 
     private record NoteTaken(String text) implements DomainEvent {}
 
-    /** Remembers notes, tells those above, and publishes them. */
+    /** Stores notes, emits them to the services above, and publishes them. */
     private static final class Notes implements Service {
         static final int TAG = 7;
         private static final ByteString LONG = ByteString.copyFrom(new byte[Limits.RESULT_BYTES_MAX]);
@@ -305,7 +305,7 @@ class BatchExecutorTest {
         }
     }
 
-    /** Objects to some notes, from above. */
+    /** A service above that refuses some notes. */
     private static final class Censor implements Service {
         static final Mount MOUNT = new Mount(8, "censor", Censor::new);
 

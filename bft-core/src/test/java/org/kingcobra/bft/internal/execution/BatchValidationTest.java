@@ -47,20 +47,20 @@ class BatchValidationTest {
             REPLICAS.stream().map(Identity::id).toList());
     private static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
-    private final BatchExecutor host =
+    private final BatchExecutor executor =
             new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), new ExecutionLimits(WINDOW, 128));
-    private final BatchValidation validation = new BatchValidation(new CheckedEnvelopes(CHECK), () -> host);
+    private final BatchValidation validation = new BatchValidation(new CheckedEnvelopes(CHECK), () -> executor);
 
-    private static ByteString envelope(Identity who, long number, long floor) {
-        return signed(who, number, floor, new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("a")));
+    private static ByteString envelope(Identity signer, long number, long floor) {
+        return signed(signer, number, floor, new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("a")));
     }
 
-    private static ByteString signed(Identity who, long number, long floor, RequestedOperation... operations) {
-        return new EnvelopeSigner(GENESIS.groupId(), who).sign(number, floor, List.of(operations));
+    private static ByteString signed(Identity signer, long number, long floor, RequestedOperation... operations) {
+        return new EnvelopeSigner(GENESIS.groupId(), signer).sign(number, floor, List.of(operations));
     }
 
-    private static ByteString reading(Identity who, long number, long micros) {
-        return signed(who, number, 1, clock(micros));
+    private static ByteString reading(Identity signer, long number, long micros) {
+        return signed(signer, number, 1, clock(micros));
     }
 
     private static RequestedOperation clock(long micros) {
@@ -76,7 +76,7 @@ class BatchValidationTest {
     private void execute(ByteString... envelopes) {
         List<byte[]> batch =
                 Arrays.stream(envelopes).map(ByteString::toByteArray).toList();
-        host.apply(DecidedBatch.wrapping(host.sequence() + 1, batch));
+        executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, batch));
     }
 
     private Verdict judge(long sequence, ByteString... envelopes) {
@@ -95,7 +95,7 @@ class BatchValidationTest {
     }
 
     @Test
-    void whatWasExecutedWithinTheWindowIsStillValidAndWhatWasBeforeIsNot() {
+    void anExecutedEnvelopeStaysValidOnlyWithinTheWindow() {
         ByteString spent = envelope(ALICE, 1, 1);
         execute(spent);
         assertEquals(Verdict.VALID, judge(3, spent));
@@ -107,14 +107,14 @@ class BatchValidationTest {
     }
 
     @Test
-    void anEnvelopeOfWhichSomethingIsLeftIsValid() {
+    void aPartlyExecutedEnvelopeIsValid() {
         RequestedOperation operation = new RequestedOperation(Register.TAG, ByteString.EMPTY);
         execute(signed(ALICE, 1, 1, operation, operation));
         assertEquals(Verdict.VALID, judge(4, signed(ALICE, 1, 1, operation, operation, operation)));
     }
 
     @Test
-    void aReplicaTellsItsClockOnceInABatch() {
+    void aBatchHoldsOneClockReadingOfEachReplica() {
         Identity replica = REPLICAS.get(2);
         assertEquals(Verdict.VALID, judge(1, reading(replica, 1, 10), reading(REPLICAS.get(3), 1, 10)));
         assertEquals(Verdict.INVALID, judge(1, reading(replica, 1, 10), reading(replica, 2, 20)));
@@ -122,9 +122,9 @@ class BatchValidationTest {
         assertEquals(Verdict.VALID, judge(1, reading(ALICE, 1, 10), reading(ALICE, 2, 20)));
     }
 
-    /** No leader may propose it, so it would hold up all that wait behind it, and accuse every leader. */
+    /** No leader may propose it, so it would block the envelopes after it, and make every leader suspect. */
     @Test
-    void anEnvelopeThatTellsAClockTwiceIsNotLetIn() {
+    void anEnvelopeWithTwoClockReadingsIsNotAdmitted() {
         Identity replica = REPLICAS.get(2);
         assertTrue(isAdmitted(signed(replica, 1, 1, clock(10))));
         assertFalse(isAdmitted(signed(replica, 1, 1, clock(10), clock(20))));
@@ -132,7 +132,7 @@ class BatchValidationTest {
     }
 
     @Test
-    void ofLargeEnvelopesFewAreRemembered() {
+    void theCacheHoldsFewLargeEnvelopes() {
         CheckedEnvelopes remembered = new CheckedEnvelopes(CHECK);
         RequestedOperation large = new RequestedOperation(Register.TAG, ByteString.copyFrom(new byte[3 << 20]));
         for (int number = 1; number <= 30; number++) {
@@ -145,7 +145,7 @@ class BatchValidationTest {
     }
 
     @Test
-    void ofManyEmptyOperationsTheMemoryCounts() {
+    void theCacheCountsTheMemoryOfEmptyOperations() {
         CheckedEnvelopes remembered = new CheckedEnvelopes(CHECK);
         RequestedOperation[] many = new RequestedOperation[Limits.ENVELOPE_OPERATIONS_MAX];
         Arrays.fill(many, new RequestedOperation(Register.TAG, ByteString.EMPTY));
@@ -204,7 +204,7 @@ class BatchValidationTest {
     }
 
     @Test
-    void whatIsSpentIsNotAdmittedAndIsAnsweredFromMemory() {
+    void aSpentEnvelopeIsNotAdmittedAndIsAnsweredFromMemory() {
         ByteString envelope = envelope(ALICE, 1, 1);
         assertTrue(isAdmitted(envelope));
         assertFalse(validation.isSpent(envelope, Digest.of(envelope)));
@@ -222,7 +222,7 @@ class BatchValidationTest {
         Batch batch = Batch.of(List.of(envelope));
         for (int excess : List.of(0, 1)) {
             EnvelopeCheck check = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest(), envelope.size() - excess);
-            BatchValidation limited = new BatchValidation(new CheckedEnvelopes(check), () -> host);
+            BatchValidation limited = new BatchValidation(new CheckedEnvelopes(check), () -> executor);
             assertEquals(
                     excess == 0,
                     limited.admits(envelope, Digest.of(envelope)).client().isPresent());
@@ -239,7 +239,7 @@ class BatchValidationTest {
         OrderingReplica follower = new OrderingReplica(
                 new OrderingReplica.Replica(membership, 1, REPLICAS.get(1)),
                 OrderSettings.DEFAULT,
-                new BatchValidation(new CheckedEnvelopes(check), () -> host),
+                new BatchValidation(new CheckedEnvelopes(check), () -> executor),
                 Incarnation.first(4));
         Vote proposal = membership.sign(0, REPLICAS.get(0), SignedKind.PROPOSE, membership.slot(0, 20), batch.digest());
         follower.step(new Event.Received(0, new Message.Propose(proposal, batch)), 0);

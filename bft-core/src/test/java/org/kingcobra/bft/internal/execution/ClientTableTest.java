@@ -20,7 +20,7 @@ class ClientTableTest {
     private final ClientTable windows = empty();
 
     @Test
-    void resultsOfWhoWasSilentForLongestAreForgottenFirst() {
+    void resultsOfTheLongestIdleClientAreDroppedFirst() {
         execute(windows, "alice", 1, 4_000);
         execute(windows, "bob", 2, 4_000);
         execute(windows, "alice", 2, 10);
@@ -34,7 +34,7 @@ class ClientTableTest {
     }
 
     @Test
-    void whereNoResultsAreLeftWhoWasSilentForLongestIsForgottenAndCannotActAgain() {
+    void withoutResultsTheLongestIdleWindowIsDroppedAndItsOperationsExpire() {
         execute(windows, "bob", 2, 0);
         for (int number = 1; windows.floor(client("bob")) == 1; number++) {
             assertTrue(number <= BYTES_MAX, "bob is remembered for ever");
@@ -45,9 +45,9 @@ class ClientTableTest {
         assertTrue(windows.bytes() <= BYTES_MAX);
     }
 
-    /** Else they could have every answer forgotten as soon as it is given. */
+    /** Otherwise such clients could have every result dropped as soon as it is stored. */
     @Test
-    void whoNeverComesBackLeavesRoomForTheResultsOfOthers() {
+    void idleClientsLeaveMemoryForTheResultsOfOthers() {
         for (int number = 1; windows.bytes() < BYTES_MAX - 1_000; number++) {
             execute(windows, "bob", number, 0);
         }
@@ -58,7 +58,7 @@ class ClientTableTest {
     }
 
     @Test
-    void aRestoredCopyForgetsTheSameNext() throws MalformedStateException {
+    void aRestoredCopyEvictsInTheSameOrder() throws MalformedStateException {
         execute(windows, "bob", 1, 4_000);
         execute(windows, "alice", 1, 4_000);
         execute(windows, "bob", 2, 10);
@@ -75,9 +75,9 @@ class ClientTableTest {
         assertEquals(1, windows.floor(client("bob")));
     }
 
-    /** Else each operation of a client that is gone would take memory for ever. */
+    /** Otherwise each operation of a client that is gone would take memory for ever. */
     @Test
-    void whatAFloorHasPassedIsForgottenAlsoOfAClientThatNeverComesBack() throws MalformedStateException {
+    void operationsBelowTheFloorAreDroppedEvenIfTheClientNeverReturns() throws MalformedStateException {
         windows.beginBatch(1);
         execute(windows, "alice", 1, 10);
         windows.beginBatch(2);
@@ -95,17 +95,17 @@ class ClientTableTest {
     }
 
     @Test
-    void aNewcomerGetsThePlaceOfWhoWasSilentForLongestButOfNoReplica() throws MalformedStateException {
+    void aNewClientEvictsTheLongestIdleOneButNeverAReplica() throws MalformedStateException {
         execute(windows, "alice", 7, 10);
         execute(windows, "bob", 1, 10);
         execute(windows, "carol", 1, 10);
         execute(windows, "alice", 8, 10);
         assertEquals(1, windows.floor(client("somebody else")));
 
-        execute(windows, "dave", 1, 10); // takes bob's place, who had come to 1
+        execute(windows, "dave", 1, 10); // This evicts Bob, who had reached 1.
         assertEquals(2, windows.floor(client("bob")));
-        execute(windows, "erin", 2, 10); // takes carol's
-        execute(windows, "frank", 2, 10); // takes alice's, who had come to 8
+        execute(windows, "erin", 2, 10); // This evicts Carol.
+        execute(windows, "frank", 2, 10); // This evicts Alice, who had reached 8.
 
         assertEquals(9, windows.floor(client("somebody else")));
         assertEquals(1, windows.floor(REPLICA));

@@ -21,20 +21,20 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** ENGINE 16, against a sorted map: which operations were executed, from the floor upwards, and nothing else. */
+/** Rule 16, against a sorted map: a window knows exactly the executed operations from its floor upwards. */
 class ClientWindowProperties {
-    /** What one envelope does to a window: where its floor is, and which operations it executes, from there. */
+    /** The effect of one envelope: the rise of the floor, and the operations that it executes from there. */
     private record Step(long floorRise, int offset, int operations, int resultBytes) {}
 
     @Property(tries = 500)
-    void aWindowRemembersWhatAMapFromItsFloorUpwardsWould(@ForAll("steps") List<Step> steps) throws Exception {
+    void aWindowBehavesAsAMapFromItsFloorUpwards(@ForAll("steps") List<Step> steps) throws Exception {
         ClientWindow window = new ClientWindow(
                 ClientInstance.sole(ServiceHarness.identity("alice").id()), 1, 0, 0);
         TreeMap<Long, Long> model = new TreeMap<>();
         for (Step step : steps) {
             long floor = Math.max(window.floor(), window.floor() + step.floorRise);
             window.raiseFloor(floor);
-            window.raiseFloor(floor - 1); // a lower one is ignored
+            window.raiseFloor(floor - 1); // A lower floor is ignored.
             assertEquals(floor, window.floor());
             model.headMap(floor).clear();
             execute(window, model, floor + step.offset, step);
@@ -73,7 +73,7 @@ class ClientWindowProperties {
     }
 
     @Example
-    void theOldestResultsMakeRoomButThatTheirOperationsWereExecutedStays() {
+    void theOldestResultsAreDroppedButTheirOperationsStayExecuted() {
         ClientWindow window = new ClientWindow(
                 ClientInstance.sole(ServiceHarness.identity("alice").id()), 1, 0, 0);
         int fit = Limits.RESULT_BYTES_PER_CLIENT / Limits.RESULT_BYTES_MAX;

@@ -23,35 +23,35 @@ class ClockReadingsTest {
             ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]),
             REPLICAS.stream().map(Identity::id).toList());
 
-    private final BatchExecutor host =
+    private final BatchExecutor executor =
             new BatchExecutor(GENESIS, new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()), List.of());
     private long trueMicros = CENTURY / 2;
 
-    private void tell(int replicaId, long micros) {
+    private void report(int replicaId, long micros) {
         Identity replica = REPLICAS.get(replicaId);
-        long number = host.firstFreeOperation(replica.id());
+        long number = executor.firstFreeOperation(replica.id());
         ByteString envelope = new EnvelopeSigner(GENESIS.groupId(), replica)
                 .sign(
                         number,
                         number,
                         List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros))));
-        host.apply(new DecidedBatch(host.sequence() + 1, List.of(envelope)));
+        executor.apply(new DecidedBatch(executor.sequence() + 1, List.of(envelope)));
     }
 
-    private void tellAll() {
+    private void reportAll() {
         trueMicros++;
-        IntStream.range(0, 4).forEach(replicaId -> tell(replicaId, trueMicros));
-        assertEquals(trueMicros, host.agreedTimeMicros());
+        IntStream.range(0, 4).forEach(replicaId -> report(replicaId, trueMicros));
+        assertEquals(trueMicros, executor.agreedTimeMicros());
     }
 
-    /** Each shows a wrong time once, never two of them at a time, and is put right. */
+    /** Each clock is wrong once and is then corrected. No two are wrong at the same time. */
     @Test
     void oneClockAfterTheOtherIsACenturyAheadAndTheGroupKeepsItsTime() {
-        tellAll();
+        reportAll();
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            tell(replicaId, trueMicros + CENTURY);
-            assertEquals(trueMicros, host.agreedTimeMicros());
-            tellAll();
+            report(replicaId, trueMicros + CENTURY);
+            assertEquals(trueMicros, executor.agreedTimeMicros());
+            reportAll();
         }
     }
 }

@@ -53,7 +53,7 @@ class ConfigurationsTest {
         expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.move(1, "b:1")));
         group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "b:1")).orThrow();
         expect(CoreStatus.RECONFIGURATION_UNDER_WAY, group.order(AUTHORITY, AuthorityCommands.move(2, "c:1")));
-        Configuration next = group.host.toEndorse(KEYS.get(0).id()).orElseThrow();
+        Configuration next = group.executor.toEndorse(KEYS.get(0).id()).orElseThrow();
         KEYS.subList(0, 3).forEach(voter -> group.consent(voter, next).orThrow());
         group.endorse(KEYS.get(0), next).orThrow();
         group.endorse(KEYS.get(1), next).orThrow();
@@ -67,16 +67,16 @@ class ConfigurationsTest {
         group.endorse(KEYS.get(2), next).orThrow();
         group.idle(WINDOW - 2);
         group.transferState();
-        assertEquals(ROOT.newest(), group.host.configuration());
+        assertEquals(ROOT.newest(), group.executor.configuration());
         group.idle(1);
-        assertEquals(next, group.host.configuration());
+        assertEquals(next, group.executor.configuration());
         expect(CoreStatus.NOT_A_REPLICA, group.order(KEYS.get(3), REJOIN));
     }
 
     @Test
     void aReplicaThatDoesNotConsentToAReplacementCanItselfBeReplaced() {
         group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "")).orThrow();
-        Configuration next = group.host.toEndorse(KEYS.get(0).id()).orElseThrow();
+        Configuration next = group.executor.toEndorse(KEYS.get(0).id()).orElseThrow();
         KEYS.subList(0, 2).forEach(voter -> group.consent(voter, next).orThrow());
         expect(CoreStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(3), next));
         expect(CoreStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(2), next));
@@ -87,13 +87,13 @@ class ConfigurationsTest {
         expect(CoreStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(0), next));
         group.endorseAll();
 
-        assertEquals(2, group.host.configuration().replicaIdOf(NEW.id()));
+        assertEquals(2, group.executor.configuration().replicaIdOf(NEW.id()));
     }
 
     @Test
     void aReplicaThatConsentsAndNeverSignsBlocksNothing() {
         group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "")).orThrow();
-        Configuration next = group.host.toEndorse(KEYS.get(0).id()).orElseThrow();
+        Configuration next = group.executor.toEndorse(KEYS.get(0).id()).orElseThrow();
         KEYS.subList(0, 3).forEach(voter -> group.consent(voter, next).orThrow());
         refuses(AuthorityCommands.withdraw(), "no replacement waits");
 
@@ -102,7 +102,7 @@ class ConfigurationsTest {
 
         assertEquals(
                 next,
-                ROOT.extendedBy(group.host.configurations().linksAfter(0), Ed25519.fastest())
+                ROOT.extendedBy(group.executor.configurations().linksAfter(0), Ed25519.fastest())
                         .newest());
     }
 
@@ -113,17 +113,17 @@ class ConfigurationsTest {
     }
 
     @Test
-    void aLearnerVotesOnlyAfterItHasJoinedAndItsSeatCanBeUsedAgain() {
+    void aLearnerVotesOnlyAfterItHasJoinedAndItsIdCanBeReused() {
         group.change(AuthorityCommands.add(9, NEW.id(), ""));
-        assertEquals(List.of(0, 1, 2, 3), group.host.configuration().voters());
+        assertEquals(List.of(0, 1, 2, 3), group.executor.configuration().voters());
         expect(CoreStatus.NOT_A_REPLICA, group.order(NEW, CoreCommands.clockReading(1)));
         group.order(NEW, REJOIN).orThrow();
         group.endorseAll();
-        assertEquals(List.of(0, 1, 2, 3, 9), group.host.configuration().voters());
+        assertEquals(List.of(0, 1, 2, 3, 9), group.executor.configuration().voters());
         group.change(AuthorityCommands.remove(9, false));
         refuses(AuthorityCommands.add(9, NEW.id(), ""), "has used key");
         group.change(AuthorityCommands.add(9, KEYS.get(5).id(), ""));
-        assertTrue(group.host.membership().isVacant(9));
+        assertTrue(group.executor.membership().isVacant(9));
     }
 
     @Test
@@ -150,9 +150,9 @@ class ConfigurationsTest {
         group.order(KEYS.get(1), CoreCommands.clockReading(10));
         group.change(AuthorityCommands.replace(0, NEW.id(), ""));
         group.order(KEYS.get(2), CoreCommands.clockReading(8_000));
-        assertEquals(10, group.host.agreedTimeMicros());
+        assertEquals(10, group.executor.agreedTimeMicros());
         group.order(NEW, CoreCommands.clockReading(20));
-        assertEquals(20, group.host.agreedTimeMicros());
+        assertEquals(20, group.executor.agreedTimeMicros());
     }
 
     @Test
@@ -202,10 +202,10 @@ class ConfigurationsTest {
     }
 
     @Test
-    void evidenceConvictsTheKeyThatHadTheSeatAndNeverItsSuccessor() {
+    void evidenceConvictsTheKeyThatSignedAndNeverItsSuccessor() {
         group.change(AuthorityCommands.replace(0, NEW.id(), ""));
-        long now = group.host.membership().id();
-        OfflineVerifier offline = new OfflineVerifier(group.host.configurations(), Ed25519.fastest());
+        long now = group.executor.membership().id();
+        OfflineVerifier offline = new OfflineVerifier(group.executor.configurations(), Ed25519.fastest());
         assertEquals(Optional.of(KEYS.get(0).id()), offline.convicted(equivocation(KEYS.get(0), 0)));
         assertEquals(Optional.of(NEW.id()), offline.convicted(equivocation(NEW, now)));
         assertEquals(Optional.empty(), offline.convicted(equivocation(KEYS.get(0), now)));
@@ -227,9 +227,9 @@ class ConfigurationsTest {
     @Test
     void aClientDropsTheAnswerOfAReplacedKeyAndIgnoresLearners() {
         ReplyCollector replies = ReplyCollector.ofReplies(
-                () -> group.host.configuration(),
+                () -> group.executor.configuration(),
                 reply -> SignedReplies.verifyAnswer(
-                        reply, GENESIS.groupId(), group.host.configuration(), Ed25519.fastest()),
+                        reply, GENESIS.groupId(), group.executor.configuration(), Ed25519.fastest()),
                 replicaId -> false);
         IntPredicate answers = replicaId ->
                 replies.add(replicaId, SignedReplies.recalled(GENESIS, replicaId, KEYS.get(replicaId), REJOIN));

@@ -39,7 +39,7 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** Rules 20 and 21 on one host, with the voters 0 to 3 and the standbys 4 and 5. */
+/** Rules 20 and 21 on one executor, with the voters 0 to 3 and the standbys 4 and 5. */
 class ConvictionsTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Genesis GENESIS = GovernedExecutor.GENESIS.withStandbys(
@@ -70,7 +70,7 @@ class ConvictionsTest {
 
     private SignedReply trueReplyToNextBatch(int replica) {
         byte[] envelope = group.envelope(ALICE, 1, ALICE.id().key()).toByteArray();
-        Execution batch = group.host.apply(DecidedBatch.wrapping(group.host.sequence() + 1, List.of(envelope)));
+        Execution batch = group.executor.apply(DecidedBatch.wrapping(group.executor.sequence() + 1, List.of(envelope)));
         ByteString attestation = SignedReplies.attestation(GENESIS, replica, batch);
         return SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(KEYS.get(replica), attestation));
     }
@@ -89,19 +89,19 @@ class ConvictionsTest {
 
     private void convict(int replica) {
         group.idle(1);
-        accuse(falseReply(replica, group.host.sequence())).orThrow();
+        accuse(falseReply(replica, group.executor.sequence())).orThrow();
     }
 
     private void confirm(int... voters) {
         for (int voter : voters) {
             Identity key = KEYS.get(voter);
-            group.host
+            group.executor
                     .toConfirm(key.id())
                     .ifPresent(command -> group.order(key, command).orThrow());
         }
     }
 
-    /** The voters confirm a conviction that this host has not recorded. */
+    /** The voters confirm a conviction that this executor has not recorded. */
     private void confirmOnTrust(int replica, int... voters) {
         for (int voter : voters) {
             group.order(
@@ -118,11 +118,11 @@ class ConvictionsTest {
     }
 
     private Reply takeOver(int standby) {
-        return group.order(KEYS.get(standby), CoreCommands.takeOver(group.host.sequence()));
+        return group.order(KEYS.get(standby), CoreCommands.takeOver(group.executor.sequence()));
     }
 
     private List<Integer> skipped() {
-        return group.host.newestMembership().skipped();
+        return group.executor.newestMembership().skipped();
     }
 
     private void assertRefused(String reason, Reply reply) {
@@ -139,7 +139,7 @@ class ConvictionsTest {
         group.transferState();
         assertRefused("convicted already", accuse(falseReply(3, 1)));
 
-        Conviction conviction = group.host.faultRecord().convictions().get(0);
+        Conviction conviction = group.executor.faultRecord().convictions().get(0);
         assertEquals(
                 List.of(3, KEYS.get(3).id(), Kind.CONTRADICTS_ITS_BATCH, 2L, ALICE.id(), 3L),
                 List.of(
@@ -151,15 +151,15 @@ class ConvictionsTest {
                         conviction.sequence()));
         assertEquals(
                 lie.toByteString(),
-                group.host.read(0, AuthorityCommands.evidenceOf(1)).result());
-        assertEquals(List.of(3), group.host.faultRecord().convictedVoters());
+                group.executor.read(0, AuthorityCommands.evidenceOf(1)).result());
+        assertEquals(List.of(3), group.executor.faultRecord().convictedVoters());
     }
 
     @Test
     void theSignedRootAloneConvicts() {
         group.idle(1);
         group.order(ALICE, CoreCommands.accuseOfReply(falseReply(2, 1), 0)).orThrow();
-        assertEquals(List.of(2), group.host.faultRecord().convictedVoters());
+        assertEquals(List.of(2), group.executor.faultRecord().convictedVoters());
     }
 
     @Test
@@ -169,7 +169,7 @@ class ConvictionsTest {
         assertRefused("true results", accuse(honest.toBuilder().setLeaf(LEAF).build()));
         assertRefused("this history", accuse(falseReply(1, 1, OTHER.bytes())));
         assertRefused("one of the last", accuse(SignedReplies.recalled(GENESIS, 1, KEYS.get(1), LEAF)));
-        assertRefused("one of the last", accuse(falseReply(1, group.host.sequence() + 1)));
+        assertRefused("one of the last", accuse(falseReply(1, group.executor.sequence() + 1)));
         assertRefused(
                 "has signed",
                 accuse(falseReply(1, 1).toBuilder()
@@ -177,12 +177,12 @@ class ConvictionsTest {
                         .build()));
         assertRefused("no correct replica", group.order(ALICE, doubleVote(1, GENESIS.groupId(), Digest.ZERO)));
         assertRefused("this history", group.order(ALICE, doubleVote(1, OTHER, OTHER)));
-        assertEquals(List.of(), group.host.faultRecord().convictions());
+        assertEquals(List.of(), group.executor.faultRecord().convictions());
     }
 
     @Test
-    void aHostJudgesInItsOwnHistory() {
-        group.host.inHistory(OTHER);
+    void anExecutorJudgesInItsOwnHistory() {
+        group.executor.inHistory(OTHER);
         group.idle(1);
         assertRefused("this history", accuse(falseReply(1, 1)));
         accuse(falseReply(1, 1, OTHER.bytes())).orThrow();
@@ -213,7 +213,7 @@ class ConvictionsTest {
         expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(ALICE, accusation));
         group.order(KEYS.get(4), accusation).orThrow();
         assertEquals(
-                Kind.VOTED_TWICE, group.host.faultRecord().convictions().get(0).offence());
+                Kind.VOTED_TWICE, group.executor.faultRecord().convictions().get(0).offence());
     }
 
     @Test
@@ -229,12 +229,12 @@ class ConvictionsTest {
         confirm(2);
         assertEquals(List.of(3), skipped());
         assertEquals(
-                group.host.sequence() + WINDOW, group.host.newestMembership().firstSequence());
+                group.executor.sequence() + WINDOW, group.executor.newestMembership().firstSequence());
     }
 
     /** The convicted replica itself has such a state, because its own history refutes none of its replies. */
     @Test
-    void aHostWithoutTheConvictionFollowsTheQuorum() {
+    void anExecutorWithoutTheConvictionFollowsTheQuorum() {
         confirmOnTrust(3, 0, 1, 2);
         assertEquals(List.of(3), skipped());
     }
@@ -245,7 +245,7 @@ class ConvictionsTest {
         sanction(0);
         group.order(KEYS.get(2), CoreCommands.rejoin(OTHER.bytes())).orThrow();
         assertEquals(List.of(2), skipped());
-        assertTrue(group.host.faultRecord().advice().orElseThrow().contains("not deterministic"));
+        assertTrue(group.executor.faultRecord().advice().orElseThrow().contains("not deterministic"));
     }
 
     @Test
@@ -261,7 +261,7 @@ class ConvictionsTest {
         assertEquals(List.of(), skipped());
         assertEquals(
                 "a bad disk was replaced",
-                group.host
+                group.executor
                         .faultRecord()
                         .convictions()
                         .get(0)
@@ -270,7 +270,7 @@ class ConvictionsTest {
                         .reason());
         assertRefused("has lifted", accuse(falseReply(3, 1)));
         convict(3);
-        assertEquals(List.of(3), group.host.faultRecord().convictedVoters());
+        assertEquals(List.of(3), group.executor.faultRecord().convictedVoters());
     }
 
     @Test
@@ -281,18 +281,18 @@ class ConvictionsTest {
         sanction(1);
         group.idle(Sanctions.STANDBY_LAG_BATCHES_MAX);
         group.endorseAll();
-        assertEquals(0, group.host.configurations().newest().number(), "a silent standby changes nothing");
-        assertEquals(OptionalInt.of(1), group.host.rankToTakeOver(KEYS.get(5).id()));
+        assertEquals(0, group.executor.configurations().newest().number(), "a silent standby changes nothing");
+        assertEquals(OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(5).id()));
         expect(CoreStatus.RECONFIGURATION_REFUSED, group.order(KEYS.get(5), CoreCommands.takeOver(1)));
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(2));
 
         takeOver(5).orThrow();
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.endorseAll();
-        assertEquals(List.of(0, 2, 3, 5), group.host.configuration().voters());
+        assertEquals(List.of(0, 2, 3, 5), group.executor.configuration().voters());
         assertEquals(List.of(), skipped());
         assertEquals(
-                Optional.of(5), group.host.faultRecord().convictions().get(0).replacedBy());
+                Optional.of(5), group.executor.faultRecord().convictions().get(0).replacedBy());
     }
 
     @Test
@@ -303,7 +303,7 @@ class ConvictionsTest {
         sanction(2);
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(5));
         assertEquals(List.of(2), skipped());
-        assertTrue(group.host.faultRecord().advice().orElseThrow().contains("replaces no more"));
+        assertTrue(group.executor.faultRecord().advice().orElseThrow().contains("replaces no more"));
 
         group.order(AUTHORITY, AuthorityCommands.resume()).orThrow();
         takeOver(5).orThrow();
@@ -318,11 +318,11 @@ class ConvictionsTest {
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.endorseAll();
 
-        Configuration now = group.host.configuration();
+        Configuration now = group.executor.configuration();
         assertEquals(1, now.replicaIdOf(KEYS.get(6).id()));
         assertTrue(now.isStandby(4));
-        assertEquals(List.of(), skipped(), "the seat's new key is not convicted");
-        assertEquals(1, group.host.faultRecord().replacementsLeft());
+        assertEquals(List.of(), skipped(), "the replica's new key is not convicted");
+        assertEquals(1, group.executor.faultRecord().replacementsLeft());
     }
 
     @Test
@@ -331,15 +331,15 @@ class ConvictionsTest {
         takeOver(4).orThrow();
         group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(1).id(), "a test"))
                 .orThrow();
-        assertFalse(group.host.proposalLacksConsent(), "consents that are on their way find no proposal");
+        assertFalse(group.executor.proposalLacksConsent(), "consents that are on their way find no proposal");
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.endorseAll();
-        assertEquals(0, group.host.configuration().number());
+        assertEquals(0, group.executor.configuration().number());
     }
 
     /** The membership must not depend on the convictions, which may differ between the replicas. */
     @Test
-    void aHostWithoutTheConvictionFollowsALift() {
+    void anExecutorWithoutTheConvictionFollowsALift() {
         confirmOnTrust(3, 0, 1, 2);
         group.idle(WINDOW);
         group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(3).id(), "a test"))
@@ -352,7 +352,7 @@ class ConvictionsTest {
         sanction(1);
         convict(2);
         confirm(0, 3);
-        ByteString late = group.host.toConfirm(KEYS.get(2).id()).orElseThrow();
+        ByteString late = group.executor.toConfirm(KEYS.get(2).id()).orElseThrow();
         group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(1).id(), "a test"))
                 .orThrow();
         group.order(KEYS.get(2), late).orThrow();
@@ -368,7 +368,7 @@ class ConvictionsTest {
         takeOver(4).orThrow();
         group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
-        assertTrue(group.host.faultRecord().advice().orElseThrow().contains("resume"));
+        assertTrue(group.executor.faultRecord().advice().orElseThrow().contains("resume"));
 
         group.order(AUTHORITY, AuthorityCommands.resume()).orThrow();
         takeOver(4).orThrow();
@@ -388,7 +388,7 @@ class ConvictionsTest {
         group.change(AuthorityCommands.add(6, KEYS.get(6).id(), ""));
         group.order(KEYS.get(6), CoreCommands.rejoin(OTHER.bytes())).orThrow();
         group.endorseAll();
-        assertEquals(4, group.host.configuration().size().quorum());
+        assertEquals(4, group.executor.configuration().size().quorum());
         confirmOnTrust(3, 0, 1, 2);
         assertEquals(List.of(), skipped());
 
@@ -401,8 +401,8 @@ class ConvictionsTest {
         group.change(AuthorityCommands.addStandby(6, KEYS.get(6).id(), "host:6"));
         sanction(4);
         sanction(0);
-        assertEquals(List.of(5, 6), group.host.faultRecord().standbys());
-        assertEquals(OptionalInt.empty(), group.host.rankToTakeOver(KEYS.get(4).id()));
-        assertEquals(OptionalInt.of(1), group.host.rankToTakeOver(KEYS.get(6).id()));
+        assertEquals(List.of(5, 6), group.executor.faultRecord().standbys());
+        assertEquals(OptionalInt.empty(), group.executor.rankToTakeOver(KEYS.get(4).id()));
+        assertEquals(OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(6).id()));
     }
 }

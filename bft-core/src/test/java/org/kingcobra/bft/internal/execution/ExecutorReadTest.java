@@ -30,11 +30,11 @@ class ExecutorReadTest {
     }
 
     @Test
-    void aReadTellsTheStateAndChangesNothing() {
+    void aReadReturnsTheStateAndChangesNothing() {
         harness.execute(ALICE, TAG, ByteString.copyFromUtf8("book"));
         var before = harness.stateRoots();
         assertEquals("1", read("count").text());
-        assertEquals("2", read("put another").text()); // as it sees it, until it ends
+        assertEquals("2", read("put another").text()); // The read sees its own change until it ends.
         assertEquals("1", read("count").text());
         assertEquals(before, harness.stateRoots());
     }
@@ -47,14 +47,14 @@ class ExecutorReadTest {
     }
 
     @Test
-    void aServiceThatSaysNothingOfReadsIsNotReadable() {
+    void aServiceRefusesReadsByDefault() {
         assertTrue(harness.unwrap(BatchExecutor.class)
                 .read(Register.TAG, ByteString.EMPTY)
                 .is(CoreStatus.NOT_READABLE));
     }
 
     @Test
-    void nobodyReadsWhereNoServiceIs() {
+    void aReadOfAnUnknownServiceIsRefused() {
         assertTrue(
                 harness.unwrap(BatchExecutor.class).read(99, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
     }

@@ -35,10 +35,10 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** Rule 16 where there are many more clients than places: nothing runs twice, and whoever is new or was forgotten is served. */
+/** Rule 16 with far more clients than the table holds: nothing runs twice, and new and evicted clients are served. */
 class ForgottenClientsProperties {
     private static final Genesis GENESIS = ServiceHarness.genesis();
-    /** The place in this list is the instance. The last seven have one key. */
+    /** The index in this list is the instance. The last seven have one key. */
     private static final List<Identity> CLIENTS = IntStream.range(0, 12)
             .mapToObj(i -> ServiceHarness.identity("client " + Math.min(i, 5)))
             .toList();
@@ -50,7 +50,7 @@ class ForgottenClientsProperties {
 
     private final Map<OperationId, Integer> executions = new TreeMap<>();
 
-    private BatchExecutor host(int places) {
+    private BatchExecutor newExecutor(int clientsMax) {
         Service counter = new Service() {
             @Override
             public Reply apply(Ordered command, Context context) {
@@ -62,7 +62,7 @@ class ForgottenClientsProperties {
                 GENESIS,
                 bytes -> new EnvelopeCheck(GENESIS.groupId(), (client, digest, signature) -> true).check(bytes),
                 List.of(new Mount(1, "counter", space -> counter)),
-                new ExecutionLimits(2, 8, places, 4_000));
+                new ExecutionLimits(2, 8, clientsMax, 4_000));
     }
 
     private static ByteString sign(int client, long first, int operations) {
@@ -86,9 +86,9 @@ class ForgottenClientsProperties {
 
     @Property(tries = 300)
     void nothingRunsTwiceAndNewcomersAreServed(
-            @ForAll("traffic") List<List<Step>> traffic, @ForAll @IntRange(min = 3, max = 7) int places)
+            @ForAll("traffic") List<List<Step>> traffic, @ForAll @IntRange(min = 3, max = 7) int clientsMax)
             throws Exception {
-        BatchExecutor host = host(places);
+        BatchExecutor executor = newExecutor(clientsMax);
         List<ByteString> old = new ArrayList<>();
         Map<Integer, Long> lateNumbers = new TreeMap<>();
         for (List<Step> steps : traffic) {
@@ -101,8 +101,8 @@ class ForgottenClientsProperties {
                     continue;
                 }
                 int client = step.which % CLIENTS.size();
-                long fresh = host.firstFreeOperation(CLIENTS.get(client).id());
-                // whoever is late has asked where to start some batches ago
+                long fresh = executor.firstFreeOperation(CLIENTS.get(client).id());
+                // A late client asked for its first number some batches ago.
                 long first = step.isLate ? lateNumbers.getOrDefault(client, fresh) : fresh;
                 lateNumbers.put(client, Math.max(first, fresh) + step.operations);
                 ByteString envelope = sign(client, first, step.operations);
@@ -110,7 +110,7 @@ class ForgottenClientsProperties {
                 mustBeServed.add(!step.isLate && batch.size() == 1);
                 old.add(envelope);
             }
-            Execution execution = host.apply(new DecidedBatch(host.sequence() + 1, batch));
+            Execution execution = executor.apply(new DecidedBatch(executor.sequence() + 1, batch));
             for (int i = 0; i < batch.size(); i++) {
                 OperationResult result = Leaf.parseFrom(
                                 execution.leaves().get(i).leaf())
@@ -125,22 +125,22 @@ class ForgottenClientsProperties {
         executions.clear();
     }
 
-    /** Else one envelope could use up the numbers of everybody who comes later. */
+    /** Otherwise one envelope could use up the numbers of all later clients. */
     @Example
     void nobodyCanUseUpTheNumbersOfOthers() {
-        BatchExecutor host = host(1);
+        BatchExecutor executor = newExecutor(1);
         for (long first : List.of(Long.MAX_VALUE - 1, 1L << 40, Limits.operationMax(1) + 1)) {
-            Execution execution = host.apply(new DecidedBatch(
-                    host.sequence() + 1, List.of(sign(0, first + host.sequence() * first, 1))));
+            Execution execution = executor.apply(new DecidedBatch(
+                    executor.sequence() + 1, List.of(sign(0, first + executor.sequence() * first, 1))));
             assertEquals(List.of(), execution.leaves());
         }
-        long highest = Limits.operationMax(host.sequence() + 1);
+        long highest = Limits.operationMax(executor.sequence() + 1);
         assertNotEquals(
                 List.of(),
-                host.apply(new DecidedBatch(host.sequence() + 1, List.of(sign(0, highest, 1))))
+                executor.apply(new DecidedBatch(executor.sequence() + 1, List.of(sign(0, highest, 1))))
                         .leaves());
-        host.apply(new DecidedBatch(host.sequence() + 1, List.of(sign(1, highest + 1, 1))));
-        assertTrue(host.firstFreeOperation(CLIENTS.get(2).id()) <= Limits.operationMax(host.sequence()));
+        executor.apply(new DecidedBatch(executor.sequence() + 1, List.of(sign(1, highest + 1, 1))));
+        assertTrue(executor.firstFreeOperation(CLIENTS.get(2).id()) <= Limits.operationMax(executor.sequence()));
     }
 
     @Provide

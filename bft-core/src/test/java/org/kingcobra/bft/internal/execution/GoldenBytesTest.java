@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** What is signed, hashed or sent must not change by accident: old evidence has to verify for ever. */
+/** Signed, hashed and sent bytes must not change by accident, because old evidence must always verify. */
 class GoldenBytesTest {
     private static final Map<String, String> GOLDEN = read();
     private static final Identity ALICE = ServiceHarness.identity("alice");

@@ -28,7 +28,7 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** A host with an authority and four replicas, which executes one command a batch. */
+/** An executor with an authority and four replicas, which executes one command a batch. */
 final class GovernedExecutor {
     static final int WINDOW = 3;
     static final Identity AUTHORITY = ServiceHarness.identity("authority");
@@ -39,7 +39,7 @@ final class GovernedExecutor {
             Digest.ZERO.bytes(), KEYS.stream().limit(4).map(Identity::id).toList(), Optional.of(AUTHORITY.id()));
     static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
-    BatchExecutor host;
+    BatchExecutor executor;
     private final Genesis genesis;
     private long operation;
 
@@ -49,7 +49,7 @@ final class GovernedExecutor {
 
     GovernedExecutor(Genesis genesis) {
         this.genesis = genesis;
-        this.host = fresh();
+        this.executor = fresh();
     }
 
     /** A command deposits one unit for the key that is its payload. */
@@ -77,9 +77,9 @@ final class GovernedExecutor {
     }
 
     void transferState() throws MalformedStateException {
-        StateImage image = host.snapshot();
-        host = fresh();
-        host.restore(image);
+        StateImage image = executor.snapshot();
+        executor = fresh();
+        executor.restore(image);
     }
 
     ByteString envelope(Identity sender, int tag, ByteString payload) {
@@ -88,16 +88,16 @@ final class GovernedExecutor {
                 .sign(operation, operation, List.of(new RequestedOperation(tag, payload)));
     }
 
-    Reply order(Identity sender, ByteString hostCommand) {
-        return order(envelope(sender, CoreCommands.TAG, hostCommand));
+    Reply order(Identity sender, ByteString coreCommand) {
+        return order(envelope(sender, CoreCommands.TAG, coreCommand));
     }
 
     Reply order(Identity sender, AuthorityCommands.Command command) {
-        return order(sender, command.in(host.configurations().newest().number()));
+        return order(sender, command.in(executor.configurations().newest().number()));
     }
 
     Reply order(ByteString envelope) {
-        Execution execution = host.apply(DecidedBatch.wrapping(host.sequence() + 1, List.of(envelope.toByteArray())));
+        Execution execution = executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
         return EnvelopeAnswer.parse(execution.leaves().get(0).leaf())
                 .orElseThrow()
                 .replies()
@@ -106,28 +106,28 @@ final class GovernedExecutor {
 
     void idle(int batches) {
         for (int i = 0; i < batches; i++) {
-            host.apply(DecidedBatch.wrapping(host.sequence() + 1, List.of()));
+            executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of()));
         }
     }
 
     Reply endorse(Identity voter, Configuration next) {
         return order(
-                voter, CoreCommands.endorse(voter.sign(host.configurations().statement(next))));
+                voter, CoreCommands.endorse(voter.sign(executor.configurations().statement(next))));
     }
 
     Reply consent(Identity voter, Configuration next) {
         return order(
                 voter,
-                CoreCommands.endorse(host.configurations().statement(next).bytes()));
+                CoreCommands.endorse(executor.configurations().statement(next).bytes()));
     }
 
     /** Brings the proposed configuration into force. */
     void endorseAll() {
         idle(WINDOW);
-        KEYS.forEach(voter -> host.toEndorse(voter.id())
-                .filter(next -> host.proposalLacksConsent())
+        KEYS.forEach(voter -> executor.toEndorse(voter.id())
+                .filter(next -> executor.proposalLacksConsent())
                 .ifPresent(next -> consent(voter, next).orThrow()));
-        KEYS.forEach(voter -> host.toEndorse(voter.id())
+        KEYS.forEach(voter -> executor.toEndorse(voter.id())
                 .ifPresent(next -> endorse(voter, next).orThrow()));
         idle(WINDOW);
     }

@@ -48,24 +48,24 @@ class MerkleTreeProperties {
     }
 
     @Property(tries = 200)
-    void noPathVouchesForAnotherLeafOrPlace(
+    void noPathProvesAnotherLeafOrIndex(
             @ForAll @IntRange(min = 1, max = 40) int count,
-            @ForAll @IntRange(max = 39) int place,
-            @ForAll @IntRange(min = -2, max = 90) int otherPlace) {
+            @ForAll @IntRange(max = 39) int index,
+            @ForAll @IntRange(min = -2, max = 90) int otherIndex) {
         MerkleTree tree = tree(count);
-        int leaf = place % count;
+        int leaf = index % count;
         List<Digest> path = tree.path(leaf);
-        if (otherPlace != leaf) {
-            assertNotEquals(Optional.of(tree.root()), MerkleTree.rootOf(leaf(leaf), otherPlace, count, path));
+        if (otherIndex != leaf) {
+            assertNotEquals(Optional.of(tree.root()), MerkleTree.rootOf(leaf(leaf), otherIndex, count, path));
         }
         assertNotEquals(Optional.of(tree.root()), MerkleTree.rootOf(leaf(count + 1), leaf, count, path));
     }
 
     @Property(tries = 200)
-    void aPathThatIsLongerShorterOrChangedIsNone(
-            @ForAll @IntRange(min = 2, max = 40) int count, @ForAll @IntRange(max = 39) int place) {
+    void aLongerShorterOrChangedPathIsRefused(
+            @ForAll @IntRange(min = 2, max = 40) int count, @ForAll @IntRange(max = 39) int index) {
         MerkleTree tree = tree(count);
-        int leaf = place % count;
+        int leaf = index % count;
         List<Digest> longer = new ArrayList<>(tree.path(leaf));
         longer.add(Digest.ZERO);
         assertEquals(Optional.empty(), MerkleTree.rootOf(leaf(leaf), leaf, count, longer));

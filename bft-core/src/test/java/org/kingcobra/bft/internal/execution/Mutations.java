@@ -6,10 +6,10 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 
-/** What happens to bytes on their way through somebody else's hands. */
+/** The changes that an attacker or a fault can make to bytes. */
 record Mutations(List<Mutation> all) {
-    /** One change: which, where, and with what. */
-    record Mutation(int kind, int place, byte value) {}
+    /** One change, with its kind, position and byte. */
+    record Mutation(int kind, int position, byte value) {}
 
     static Arbitrary<Mutations> atLeastOne() {
         return Combinators.combine(
@@ -32,10 +32,10 @@ record Mutations(List<Mutation> all) {
     }
 
     private static ByteString apply(Mutation mutation, ByteString bytes) {
-        int place = mutation.place % (bytes.size() + 1);
+        int position = mutation.position % (bytes.size() + 1);
         ByteString one = ByteString.copyFrom(new byte[] {mutation.value});
-        ByteString before = bytes.substring(0, place);
-        ByteString from = bytes.substring(place);
+        ByteString before = bytes.substring(0, position);
+        ByteString from = bytes.substring(position);
         return switch (mutation.kind) {
             case 0 -> before; // cut off
             case 1 -> before.concat(one).concat(from); // inserted

@@ -26,7 +26,7 @@ final class Register implements Service {
     }
 
     private static void check(String number) {
-        if (Integer.parseInt(number) < 0) { // throws what no snapshot may make a host throw
+        if (Integer.parseInt(number) < 0) { // A restore must not let this exception escape.
             throw new IllegalArgumentException("expected a size");
         }
     }

@@ -37,10 +37,10 @@ class RejoinTest {
     private static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
     private final Map<Identity, Long> numbers = new TreeMap<>(java.util.Comparator.comparing(Identity::id));
-    private BatchExecutor host = host();
-    private Execution execution = new Execution(0, host.chainHead(), List.of(), new MerkleTree(List.of()));
+    private BatchExecutor executor = newExecutor();
+    private Execution execution = new Execution(0, executor.chainHead(), List.of(), new MerkleTree(List.of()));
 
-    private static BatchExecutor host() {
+    private static BatchExecutor newExecutor() {
         return new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), RULES);
     }
 
@@ -50,18 +50,18 @@ class RejoinTest {
         return ByteString.copyFrom(bytes);
     }
 
-    private int rejoin(Identity who, ByteString nonce) {
-        long number = numbers.merge(who, 1L, Long::sum);
-        return order(rejoin(who, nonce, number, number));
+    private int rejoin(Identity signer, ByteString nonce) {
+        long number = numbers.merge(signer, 1L, Long::sum);
+        return order(rejoin(signer, nonce, number, number));
     }
 
-    private static ByteString rejoin(Identity who, ByteString nonce, long number, long floor) {
+    private static ByteString rejoin(Identity signer, ByteString nonce, long number, long floor) {
         RequestedOperation operation = new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(nonce));
-        return new EnvelopeSigner(GENESIS.groupId(), who).sign(number, floor, List.of(operation));
+        return new EnvelopeSigner(GENESIS.groupId(), signer).sign(number, floor, List.of(operation));
     }
 
     private int order(ByteString envelope) {
-        execution = host.apply(DecidedBatch.wrapping(host.sequence() + 1, List.of(envelope.toByteArray())));
+        execution = executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
         try {
             return Leaf.parseFrom(execution.leaves().get(0).leaf())
                     .getReply()
@@ -73,21 +73,21 @@ class RejoinTest {
     }
 
     private void idleUpTo(long sequence) {
-        while (host.sequence() < sequence) {
-            host.apply(DecidedBatch.wrapping(host.sequence() + 1, List.of()));
+        while (executor.sequence() < sequence) {
+            executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of()));
         }
     }
 
     @Test
     void aNewIncarnationIsAMemberAWindowLater() {
-        assertEquals(new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0, List.of()), host.membership());
+        assertEquals(new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0, List.of()), executor.membership());
         assertEquals(CoreStatus.DONE.code(), rejoin(REPLICAS.get(2), SECOND));
         MembershipChange next = new MembershipChange(1, 4, List.of(FIRST, FIRST, SECOND, FIRST), 0, List.of());
-        assertEquals(0, host.membership().id());
-        assertEquals(Optional.of(next), host.nextMembership());
+        assertEquals(0, executor.membership().id());
+        assertEquals(Optional.of(next), executor.nextMembership());
         idleUpTo(3);
-        assertEquals(next, host.membership());
-        assertEquals(Optional.empty(), host.nextMembership());
+        assertEquals(next, executor.membership());
+        assertEquals(Optional.empty(), executor.nextMembership());
     }
 
     @Test
@@ -106,7 +106,7 @@ class RejoinTest {
         assertEquals(CoreStatus.REJOINED_ALREADY.code(), rejoin(REPLICAS.get(2), SECOND));
         idleUpTo(20);
         assertEquals(CoreStatus.REJOINED_ALREADY.code(), rejoin(REPLICAS.get(2), SECOND));
-        assertEquals(1, host.membership().id());
+        assertEquals(1, executor.membership().id());
     }
 
     @Test
@@ -121,11 +121,11 @@ class RejoinTest {
         assertEquals(List.of(), execution.waitingOn());
         assertEquals(
                 List.of(FIRST, THIRD, SECOND, FIRST),
-                host.nextMembership().orElseThrow().nonces());
+                executor.nextMembership().orElseThrow().nonces());
     }
 
     @Test
-    void aSeatBeginsOneIncarnationInAnIntervalAndAWindowForEachSeat() {
+    void aReplicaRejoinsOnceInAnIntervalPlusAWindowForEachReplica() {
         rejoin(REPLICAS.get(2), SECOND);
         assertEquals(CoreStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
         assertEquals(List.of(), execution.waitingOn());
@@ -140,29 +140,29 @@ class RejoinTest {
         assertEquals(CoreStatus.DONE.code(), order(rejoin(REPLICAS.get(2), SECOND, 3, 3)));
     }
 
-    /** With the shortest interval that there may be: the liar asks first whenever nothing is pending. */
+    /** The interval is the shortest possible. The faulty replica asks first whenever no change is pending. */
     @Test
-    void whoseTurnItIsNotKeepsItsPlaceAndSitsAfterOneIncarnationOfEachLiar() {
+    void aWaitingReplicaRejoinsAfterAtMostOneRejoinOfEachFaultyOne() {
         ExecutionLimits shortest = new ExecutionLimits(3, 3);
-        host = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), shortest);
+        executor = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), shortest);
         assertEquals(CoreStatus.DONE.code(), rejoin(REPLICAS.get(2), nonce(100)));
         ByteString waiting = rejoin(REPLICAS.get(1), SECOND, 1, 1);
-        for (int i = 0; !host.membership().nonces().get(1).equals(SECOND); i++) {
+        for (int i = 0; !executor.membership().nonces().get(1).equals(SECOND); i++) {
             assertTrue(i < 2 * shortest.window(), "it must have got its turn");
-            ByteString liars = rejoin(REPLICAS.get(2), nonce(i), i + 2, i + 2);
-            host.apply(DecidedBatch.wrapping(host.sequence() + 1, List.of(liars.toByteArray(), waiting.toByteArray())));
+            ByteString faulty = rejoin(REPLICAS.get(2), nonce(i), i + 2, i + 2);
+            executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(faulty.toByteArray(), waiting.toByteArray())));
         }
     }
 
     @Test
-    void aRestoredHostKnowsTheMembershipsAndRefusesAlike() throws MalformedStateException {
+    void aRestoredExecutorKnowsTheMembershipsAndRefusesAlike() throws MalformedStateException {
         rejoin(REPLICAS.get(2), SECOND);
-        MembershipChange next = host.nextMembership().orElseThrow();
-        BatchExecutor restored = host();
-        restored.restore(host.snapshot());
-        assertEquals(host.stateRoots(), restored.stateRoots());
-        host = restored;
-        assertEquals(Optional.of(next), host.nextMembership());
+        MembershipChange next = executor.nextMembership().orElseThrow();
+        BatchExecutor restored = newExecutor();
+        restored.restore(executor.snapshot());
+        assertEquals(executor.stateRoots(), restored.stateRoots());
+        executor = restored;
+        assertEquals(Optional.of(next), executor.nextMembership());
         assertEquals(CoreStatus.CHANGE_PENDING.code(), rejoin(REPLICAS.get(1), THIRD));
         idleUpTo(20);
         assertEquals(CoreStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));

@@ -34,7 +34,7 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** A command that fails alike everywhere is refused alike everywhere, and its client is told the truth about the effect. */
+/** A command that fails at all replicas is refused at all of them, and its reply reports the true effect. */
 class ServiceFailureTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
 
@@ -48,7 +48,7 @@ class ServiceFailureTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"exception", "checked", "assertion", "invariant", "linkage", "overflow", "impossible length"})
-    void whatEveryReplicaMeetsAlikeIsRefusedWithoutATrace(String what) {
+    void aDeterministicFailureIsRefusedWithoutATrace(String what) {
         var before = harness.stateRoots().get("shelf");
         Throwable thrown = common(what).orElseThrow();
         String name = (thrown instanceof Error ? Error.class : thrown.getClass()).getName();
@@ -64,7 +64,7 @@ class ServiceFailureTest {
         assertTrue(execute("a book").isDone());
     }
 
-    /** The first replica in a Java machine gets another error than those after it. */
+    /** The first replica in a JVM gets another error than those after it. */
     @ParameterizedTest
     @ValueSource(strings = {"initializer exception", "initializer assertion", "initializer overflow"})
     void aFailingStaticInitializerHasTheSameReplyAtEveryReplica(String what) {
@@ -86,20 +86,20 @@ class ServiceFailureTest {
         }
     }
 
-    /** Others may have room for the command, and execute it. */
+    /** Other replicas may have enough memory for the command, and execute it. */
     @ParameterizedTest
     @ValueSource(strings = {"apply memory", "hear memory", "apply wrapped memory", "apply memory without a message"})
-    void whatIsAReplicasOwnTroubleStopsIt(String command) {
+    void aLocalFailureOfTheJvmStopsTheReplica(String command) {
         assertThrows(OutOfMemoryError.class, () -> execute(command));
     }
 
     @Test
     @Tag("full")
-    void anOverflowInTheMiddleOfAChangeIsTakenBack() throws InterruptedException {
+    void aStackOverflowInTheMiddleOfAChangeIsUndone() throws InterruptedException {
         Thread small = new Thread(
                 null,
                 () -> {
-                    for (int deeper = 0; deeper < 300; deeper++) { // it ends in another place each time
+                    for (int deeper = 0; deeper < 300; deeper++) { // The overflow happens at another point each time.
                         executeBelow(deeper, "recurse");
                         assertEquals(
                                 Map.of(), harness.service(Shelf.class).numbers.view(), "after " + deeper);
@@ -142,13 +142,13 @@ class ServiceFailureTest {
     }
 
     @Test
-    void whoSwallowsTheEndOfItsWorkIsEndedAllTheSame() {
+    void aServiceThatCatchesItsExhaustedBudgetIsStillEnded() {
         assertTrue(execute("go on for ever").is(CoreStatus.TOO_MUCH_WORK));
         assertFalse(harness.service(Shelf.class).texts.contains("go on for ever"));
     }
 
     @Test
-    void whatAStateMachineHasDoneStandsAndItsClientIsToldSo() {
+    void changesOfAFailedStateMachineRemainAndTheReplySaysSo() {
         ServiceHarness account = ServiceHarness.with(Mount.of(Account::new)).expectingFailures();
 
         Reply reply = account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("withdraw"));
@@ -162,7 +162,7 @@ class ServiceFailureTest {
     }
 
     @Test
-    void aStateThatCannotBeReadStopsNoReplicaAndIsGivenToNobody() {
+    void aStateThatCannotBeReadStopsNoReplicaAndIsNotTransferred() {
         ServiceHarness account = ServiceHarness.with(Mount.of(Account::new)).expectingFailures();
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("break the snapshot"));
 
@@ -252,7 +252,7 @@ class ServiceFailureTest {
 
     private record Put(String text) implements DomainEvent {}
 
-    /** Puts a text down, then fails as the text says. */
+    /** Stores a text, then fails as the text says. */
     private static final class Shelf implements Service {
         static final int TAG = 3;
         static final Mount MOUNT = new Mount(TAG, "shelf", Shelf::new);
@@ -308,7 +308,7 @@ class ServiceFailureTest {
         }
     }
 
-    /** Hears what is put down. */
+    /** Listens to the stored texts. */
     private static final class Critic implements Service {
         static final Mount MOUNT = new Mount(4, "critic", space -> new Critic());
 
@@ -355,9 +355,11 @@ class ServiceFailureTest {
         }
     }
 
-    /** Replies are state: a text of Protocol Buffers would make replicas diverge that use two versions of it. */
+    /**
+     * Replies are state. A message of the protobuf library would make replicas with different versions of it diverge.
+     */
     @Test
-    void whatTheHostCannotDecodeIsRefusedInItsOwnWords() {
+    void aMalformedCoreCommandIsRefusedWithoutTheParsersMessage() {
         Reply reply = ServiceHarness.with()
                 .execute(ServiceHarness.identity("alice"), CoreCommands.TAG, ByteString.copyFromUtf8("garbage"));
         assertEquals("MALFORMED_COMMAND, without effect: expected a HostCommand", reply.toString());

@@ -39,27 +39,27 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** The rules by which a group switches the versions of its services. The host under test has the newest release. */
+/** The rules by which a group switches the versions of its services. The executor under test has the newest release. */
 class ServiceVersionsTest {
     private static final Identity CLIENT = ServiceHarness.identity("client");
 
     private final GovernedExecutor group = new GovernedExecutor();
 
     ServiceVersionsTest() {
-        group.host = host(NEW, BILLING);
+        group.executor = newExecutor(NEW, BILLING);
     }
 
-    private static BatchExecutor host(Mount... mounts) {
+    private static BatchExecutor newExecutor(Mount... mounts) {
         return BatchExecutor.upgradable(
                 GENESIS, CHECK, List.of(mounts), new ExecutionLimits(GovernedExecutor.WINDOW, 10), Ed25519.fastest());
     }
 
     private Reply announce(int replicaId, Mount... mounts) {
-        return group.order(KEYS.get(replicaId), host(mounts).announcement());
+        return group.order(KEYS.get(replicaId), newExecutor(mounts).announcement());
     }
 
-    private void announce(List<Integer> seats, Mount... mounts) {
-        seats.forEach(replicaId -> announce(replicaId, mounts).orThrow());
+    private void announce(List<Integer> replicaIds, Mount... mounts) {
+        replicaIds.forEach(replicaId -> announce(replicaId, mounts).orThrow());
     }
 
     private void beginWithTheOldRelease() {
@@ -79,13 +79,13 @@ class ServiceVersionsTest {
     }
 
     private ServiceStatus shop() {
-        return group.host.services().get(0);
+        return group.executor.services().get(0);
     }
 
     private List<Reply> orderTogether(ByteString... envelopes) {
         List<byte[]> batch =
                 List.of(envelopes).stream().map(ByteString::toByteArray).toList();
-        return group.host.apply(DecidedBatch.wrapping(group.host.sequence() + 1, batch)).leaves().stream()
+        return group.executor.apply(DecidedBatch.wrapping(group.executor.sequence() + 1, batch)).leaves().stream()
                 .map(answer -> EnvelopeAnswer.parse(answer.leaf())
                         .orElseThrow()
                         .replies()
@@ -94,9 +94,9 @@ class ServiceVersionsTest {
     }
 
     private BatchExecutor restored(Mount... mounts) throws MalformedStateException {
-        BatchExecutor other = host(mounts);
-        other.restore(group.host.snapshot());
-        assertEquals(group.host.snapshot(), other.snapshot());
+        BatchExecutor other = newExecutor(mounts);
+        other.restore(group.executor.snapshot());
+        assertEquals(group.executor.snapshot(), other.snapshot());
         return other;
     }
 
@@ -115,7 +115,7 @@ class ServiceVersionsTest {
         assertEquals("1", send(Shop.TAG, "add").text());
         assertEquals(
                 List.of(1, 0),
-                group.host.services().stream()
+                group.executor.services().stream()
                         .map(ServiceStatus::versionInForce)
                         .toList());
     }
@@ -140,11 +140,11 @@ class ServiceVersionsTest {
         announce(List.of(0, 1, 3), NEW);
         assertEquals(List.of(2), shop().awaitedVoters());
         ByteString last =
-                group.envelope(KEYS.get(2), CoreCommands.TAG, host(NEW).announcement());
+                group.envelope(KEYS.get(2), CoreCommands.TAG, newExecutor(NEW).announcement());
         expect(
                 CoreStatus.MALFORMED_COMMAND,
                 orderTogether(last, command(Shop.TAG, "price")).get(1));
-        assertEquals(new ServiceStatus(Shop.TAG, "shop", 1, 2, 2, group.host.sequence() + 1, List.of()), shop());
+        assertEquals(new ServiceStatus(Shop.TAG, "shop", 1, 2, 2, group.executor.sequence() + 1, List.of()), shop());
         assertEquals("1", send(Shop.TAG, "price").text());
     }
 
@@ -153,11 +153,11 @@ class ServiceVersionsTest {
         beginWithTheOldRelease();
         List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(5)));
         assertEquals(
-                "version 1 at 0", group.host.read(Shop.TAG, ByteString.EMPTY).text());
+                "version 1 at 0", group.executor.read(Shop.TAG, ByteString.EMPTY).text());
         announce(List.of(0, 1, 2, 3), NEW);
         List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(7)));
         assertEquals(
-                "version 2 at 7", group.host.read(Shop.TAG, ByteString.EMPTY).text());
+                "version 2 at 7", group.executor.read(Shop.TAG, ByteString.EMPTY).text());
     }
 
     @Test
@@ -169,7 +169,7 @@ class ServiceVersionsTest {
                 List.of(command(Shop.TAG, "add"), command(Shop.TAG, "price"), command(BILLING.tag(), "add"))) {
             old.apply(DecidedBatch.wrapping(old.sequence() + 1, List.of(envelope.toByteArray())));
             group.order(envelope);
-            assertEquals(group.host.snapshot(), old.snapshot());
+            assertEquals(group.executor.snapshot(), old.snapshot());
         }
         ByteString order = group.envelope(
                 AUTHORITY,
@@ -195,7 +195,7 @@ class ServiceVersionsTest {
         send(Shop.TAG, "price").orThrow();
         assertUnfit("runs only version 1", () -> restored(OLD, BILLING));
         assertUnfit("does not mount it under tag 2", () -> restored(NEW));
-        group.host = restored(NEW.withVersions(2, 3), BILLING);
+        group.executor = restored(NEW.withVersions(2, 3), BILLING);
         assertEquals("2", send(Shop.TAG, "price").text());
     }
 
@@ -216,12 +216,12 @@ class ServiceVersionsTest {
         ByteString withheld = signer.sign(
                 100,
                 100,
-                List.of(new RequestedOperation(CoreCommands.TAG, host(NEW).announcement())));
+                List.of(new RequestedOperation(CoreCommands.TAG, newExecutor(NEW).announcement())));
         group.order(signer.sign(
                         101,
                         100,
                         List.of(new RequestedOperation(
-                                CoreCommands.TAG, host(OLD).announcement()))))
+                                CoreCommands.TAG, newExecutor(OLD).announcement()))))
                 .orThrow();
         expect(CoreStatus.UPGRADE_REFUSED, group.order(withheld));
         assertEquals(1, shop().versionInForce());
@@ -263,7 +263,7 @@ class ServiceVersionsTest {
     @Test
     void announcementsOfClientsAndMalformedOnesChangeNothing() {
         beginWithTheOldRelease();
-        expect(CoreStatus.NOT_A_REPLICA, group.order(CLIENT, host(NEW).announcement()));
+        expect(CoreStatus.NOT_A_REPLICA, group.order(CLIENT, newExecutor(NEW).announcement()));
         ServiceProto valid =
                 ServiceRange.of(OLD, List.of(), new ServiceSchema(List.of())).encode();
         for (List<ServiceProto> services : List.of(
@@ -300,7 +300,7 @@ class ServiceVersionsTest {
         group.change(AuthorityCommands.replace(3, KEYS.get(4).id(), ""));
         announce(2, NEW).orThrow();
         assertEquals(List.of(3), shop().awaitedVoters());
-        assertTrue(group.host.lacksAnnouncement(KEYS.get(3).id()));
+        assertTrue(group.executor.lacksAnnouncement(KEYS.get(3).id()));
         announce(4, NEW).orThrow();
         assertEquals(2, shop().versionInForce());
     }
@@ -313,7 +313,7 @@ class ServiceVersionsTest {
         assertEquals(List.of(3), shop().awaitedVoters());
         group.change(AuthorityCommands.remove(3, true));
         assertEquals(2, shop().versionInForce());
-        assertEquals(group.host.membership().configuredAt(), shop().sinceSequence());
+        assertEquals(group.executor.membership().configuredAt(), shop().sinceSequence());
     }
 
     @Test
@@ -327,8 +327,8 @@ class ServiceVersionsTest {
             };
         });
         beginWithTheOldRelease();
-        group.host = restored(gained);
-        assertFalse(group.host.snapshot().byCollection().containsKey("shop/notes"));
+        group.executor = restored(gained);
+        assertFalse(group.executor.snapshot().byCollection().containsKey("shop/notes"));
         send(Shop.TAG, "note").orThrow();
         assertTrue(restored(gained).snapshot().byCollection().containsKey("shop/notes"));
         assertThrows(MalformedStateException.class, () -> restored(OLD));
@@ -340,13 +340,13 @@ class ServiceVersionsTest {
             space.map("late", Codec.STRING, Codec.LONG).put("tea", 1L);
             return Reply.DONE;
         });
-        group.host = host(late);
+        group.executor = newExecutor(late);
         announce(List.of(0, 1, 2), late);
         expect(CoreStatus.SERVICE_FAILED, send(Shop.TAG, "switch"));
         restored(late);
         assertThrows(
                 IllegalStateException.class,
-                () -> host(new Mount(Shop.TAG, "shop", space -> Shop.adding(space, space.version()))));
+                () -> newExecutor(new Mount(Shop.TAG, "shop", space -> Shop.adding(space, space.version()))));
     }
 
     @Test

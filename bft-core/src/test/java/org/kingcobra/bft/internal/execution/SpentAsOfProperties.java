@@ -23,22 +23,22 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
- * ENGINE 2: what was spent in the state after s-W is answered alike by all who have executed something between s-W and s-1,
- * although floors rose and silent clients were forgotten since; against copies of the state itself.
+ * Rule 2: all replicas between s-W and s-1 agree on which envelopes were spent after s-W. That holds although floors
+ * have risen and clients were evicted since. Copies of the state are the oracle.
  */
 class SpentAsOfProperties {
-    /** Three keys with one instance each, and a key with more instances than it has places. */
+    /** Three keys with one instance each, and a key with more instances than the table allows it. */
     private static final List<ClientInstance> CLIENTS = LongStream.range(0, 9)
             .mapToObj(i -> new ClientInstance(
                     ServiceHarness.identity("client " + Math.min(i, 3)).id(), i))
             .toList();
 
-    /** So that places and room for results run out all the time. */
+    /** Small limits, so that the table and the memory for results are always full. */
     private static ExecutionLimits small(int window) {
         return new ExecutionLimits(window, 1, window % 2 == 0 ? 3 : 5, 1_500);
     }
 
-    /** An envelope: whose, and what of the numbers from 1 to 9. */
+    /** An envelope of one client, with a range of the numbers from 1 to 9. */
     private record Request(int client, int first, int count, int floor) {
         Envelope envelope() {
             RequestedOperation operation = new RequestedOperation(1, ByteString.EMPTY);

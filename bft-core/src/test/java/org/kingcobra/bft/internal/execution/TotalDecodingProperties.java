@@ -30,7 +30,7 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** Whatever the bytes, the answer is a value or a reason, and never an exception that was not declared. */
+/** Any bytes yield a value or a reason, and never an undeclared exception. */
 class TotalDecodingProperties {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity REPLICA = ServiceHarness.identity("replica 0");
@@ -48,7 +48,7 @@ class TotalDecodingProperties {
     }
 
     @Property(tries = 300)
-    void anEnvelopeThatAnybodyTouchedIsNone(@ForAll("mutations") Mutations mutations) {
+    void anAlteredEnvelopeIsRefused(@ForAll("mutations") Mutations mutations) {
         ByteString touched = mutations.of(GENUINE);
         Assume.that(!touched.equals(GENUINE));
         assertFalse(isEnvelope(touched));
@@ -65,7 +65,7 @@ class TotalDecodingProperties {
     }
 
     @Example
-    void aRelayCannotDressOneSignedBodyInOtherBytes() throws InvalidProtocolBufferException {
+    void aRelayCannotReencodeASignedEnvelope() throws InvalidProtocolBufferException {
         SignedEnvelope signed = SignedEnvelope.parseFrom(GENUINE);
         ByteString unknownField = ByteString.copyFrom(new byte[] {0x78, 0x01});
         assertFalse(isEnvelope(GENUINE.concat(unknownField)));
@@ -81,7 +81,7 @@ class TotalDecodingProperties {
     }
 
     @Property(tries = 300)
-    void anyPayloadIsAHostCommandOrIsRefused(@ForAll @Size(max = 40) byte[] payload) {
+    void anyPayloadIsACoreCommandOrIsRefused(@ForAll @Size(max = 40) byte[] payload) {
         ServiceHarness harness = ServiceHarness.with(Register.MOUNT);
         Reply reply = harness.execute(REPLICA, CoreCommands.TAG, ByteString.copyFrom(payload));
         assertTrue(reply.effective() || reply.status() != 0);
@@ -97,7 +97,7 @@ class TotalDecodingProperties {
     }
 
     @Property(tries = 300)
-    void aReplyThatAnybodyTouchedIsRefusedOrSaysTheSame(@ForAll("mutations") Mutations mutations) {
+    void anAlteredReplyIsRefusedOrSaysTheSame(@ForAll("mutations") Mutations mutations) {
         SignedReply genuine = REPLY;
         try {
             SignedReply touched = SignedReply.parseFrom(mutations.of(genuine.toByteString()));
@@ -105,7 +105,7 @@ class TotalDecodingProperties {
                     SignedReplies.verify(touched, GENESIS, Ed25519.fastest()).toOptional();
             verified.ifPresent(same -> assertEquals(genuine.getLeaf(), same.leaf()));
         } catch (InvalidProtocolBufferException e) {
-            assertFalse(String.valueOf(e.getMessage()).isEmpty()); // the only exception there is
+            assertFalse(String.valueOf(e.getMessage()).isEmpty()); // This is the only allowed exception.
         }
     }
 
@@ -138,7 +138,7 @@ class TotalDecodingProperties {
     }
 
     @Property(tries = 300)
-    void aSnapshotThatAnybodyTouchedRestoresOrIsMalformed(@ForAll("mutations") Mutations mutations) {
+    void anAlteredSnapshotRestoresOrIsMalformed(@ForAll("mutations") Mutations mutations) {
         StateImage touched = touched(mutations);
         BatchExecutor fresh = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
         try {
@@ -168,8 +168,8 @@ class TotalDecodingProperties {
     }
 
     private static SignedReply newReply() {
-        BatchExecutor host = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
-        Execution execution = host.apply(DecidedBatch.wrapping(1, List.of(GENUINE.toByteArray())));
+        BatchExecutor executor = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
+        Execution execution = executor.apply(DecidedBatch.wrapping(1, List.of(GENUINE.toByteArray())));
         ByteString attestation = SignedReplies.attestation(GENESIS, 0, execution);
         return SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICA, attestation));
     }

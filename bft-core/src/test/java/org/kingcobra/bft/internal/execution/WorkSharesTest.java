@@ -22,14 +22,14 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** What a client may ask of one batch, and that what is left waits without a trace. */
+/** A client's work in one batch is limited, and the rest waits without a trace. */
 class WorkSharesTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity BOB = ServiceHarness.identity("bob");
     private static final String QUARTER = Long.toString(EnvelopeWork.CLIENT_STEPS_MAX / 4);
     private static final String MORE_THAN_A_SHARE = Long.toString(EnvelopeWork.CLIENT_STEPS_MAX);
 
-    /** Does as much work as it is told, and counts how often. */
+    /** Spends the work that the command names, and counts its commands. */
     private static final class Miner implements Service {
         static final Mount MOUNT = new Mount(1, "miner", Miner::new);
         private final ReplicatedCell<Long> done;
@@ -63,9 +63,9 @@ class WorkSharesTest {
 
     private final ServiceHarness harness = ServiceHarness.with(Miner.MOUNT);
 
-    private static ByteString envelope(Identity who, int operations, String steps) {
+    private static ByteString envelope(Identity signer, int operations, String steps) {
         RequestedOperation operation = new RequestedOperation(1, ByteString.copyFromUtf8(steps));
-        return new EnvelopeSigner(ServiceHarness.groupId(), who).sign(1, 1, Collections.nCopies(operations, operation));
+        return new EnvelopeSigner(ServiceHarness.groupId(), signer).sign(1, 1, Collections.nCopies(operations, operation));
     }
 
     private static List<String> texts(List<Reply> replies) {
@@ -75,7 +75,7 @@ class WorkSharesTest {
     }
 
     @Test
-    void whatExceedsAClientsShareWaitsForTheNextBatchWithoutATrace() {
+    void workBeyondAClientsShareWaitsForTheNextBatchWithoutATrace() {
         ByteString envelope = envelope(ALICE, 6, QUARTER);
 
         assertEquals(List.of("1", "2", "3", "ahead", "ahead", "ahead"), texts(harness.order(envelope)));
@@ -106,9 +106,9 @@ class WorkSharesTest {
         assertEquals("1", harness.execute(BOB, 1, ByteString.copyFromUtf8("0")).text());
     }
 
-    /** Both cost every replica time, and what is published is signed and sent as well. */
+    /** Both cost every replica time, and published events are signed and sent as well. */
     @Test
-    void whatIsEmittedAndPublishedIsWork() {
+    void emittedAndPublishedEventsCountAsWork() {
         for (String what : List.of("emit", "publish")) {
             int fit = 0;
             ByteString command = ByteString.copyFromUtf8(what);
@@ -122,7 +122,7 @@ class WorkSharesTest {
         }
     }
 
-    /** Else one envelope of such commands keeps a replica busy for hours. */
+    /** Otherwise one envelope of such commands keeps a replica busy for hours. */
     @Test
     void aCommandThatOverflowsTheStackTakesAllThatIsLeftOfItsClientsShare() {
         harness.expectingFailures();

@@ -76,7 +76,7 @@ final class Entries {
                 state(ByteString.copyFromUtf8("state at " + sequence)));
     }
 
-    /** Of one page. */
+    /** A state of one page. */
     static StateImage state(ByteString page) {
         return new StateImage(ByteString.copyFromUtf8("summary"), List.of(Page.of(page)));
     }

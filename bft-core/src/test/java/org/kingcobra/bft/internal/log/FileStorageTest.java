@@ -30,7 +30,7 @@ import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
 
-/** A replica's log on real files, and what may become of those. */
+/** A replica's log on real files, and damage to those files. */
 class FileStorageTest {
     private static final ByteString KILOBYTE = ByteString.copyFrom(new byte[1_024]);
     private static final LogSettings SETTINGS = new LogSettings(Entries.SETTINGS.owner(), 7, 1 << 20);
@@ -88,17 +88,17 @@ class FileStorageTest {
     }
 
     @Test
-    void whatWasAppendedIsThereWhenTheFolderIsOpenedAgain() throws IOException {
+    void appendedBytesSurviveReopeningTheFolder() throws IOException {
         append(wrote(1), accepted(1), decided(1));
         sync();
-        append(wrote(2)); // closing writes what no sync has covered
+        append(wrote(2)); // Closing writes the data that no sync has covered.
         Recovered recovered = reopen();
         assertEquals(Damage.NOTHING, recovered.damage());
         assertEquals(List.of(wrote(1), accepted(1), decided(1), wrote(2)), recovered.records());
     }
 
     @Test
-    void theLogGoesOnOverManyStartsAndCheckpoints() throws IOException {
+    void theLogContinuesOverManyStartsAndCheckpoints() throws IOException {
         for (long sequence = 1; sequence <= 40; sequence++) {
             append(wrote(sequence), decided(sequence));
             sync();
@@ -118,7 +118,7 @@ class FileStorageTest {
     }
 
     @Test
-    void zerosAheadOfTheEndAreNoDamage() throws IOException {
+    void preallocatedZerosAreNoDamage() throws IOException {
         for (long sequence = 1; sequence <= 5; sequence++) {
             append(wrote(sequence));
             sync();
@@ -231,7 +231,7 @@ class FileStorageTest {
     }
 
     @Test
-    void aDiskWithoutRoomRefusesAtOnceAndTakesMoreWhenSomethingWasDeleted() throws IOException {
+    void aFullDiskRefusesAtOnceAndAcceptsWritesAfterADeletion() throws IOException {
         try (FileStorage small = FileStorage.open(above.resolve("small"), 10 * 1_024)) {
             for (int i = 0; i < 10; i++) {
                 assertEquals(Outcome.WRITTEN, small.append("file-" + i, KILOBYTE));

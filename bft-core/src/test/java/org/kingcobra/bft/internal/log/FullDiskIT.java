@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 
-/** A disk that something else fills: a file system of 8 MiB in memory, where the machine lets us mount one. */
+/** A disk that another program fills: a file system of 8 MiB in memory, if the machine lets us mount one. */
 class FullDiskIT {
     private static final int OTHER_BYTES = 6 << 20;
 
@@ -51,7 +51,7 @@ class FullDiskIT {
     }
 
     @Test
-    void aFullDiskRefusesRecordsBeforeItIsFullAndTakesThemWhenThereIsRoomAgain() throws IOException {
+    void aNearlyFullDiskRefusesRecordsUntilSpaceIsFree() throws IOException {
         Path other = disk.resolve("other");
         long refusedAt;
         try (FileStorage storage = FileStorage.open(disk.resolve("replica"))) {
@@ -59,7 +59,7 @@ class FullDiskIT {
             assertEquals(Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
             Files.write(other, new byte[OTHER_BYTES]);
             refusedAt = appendFrom(1, storage, log);
-            assertTrue(refusedAt > 1, "expected room for some records");
+            assertTrue(refusedAt > 1, "expected space for some records");
             Files.delete(other);
             assertEquals(Outcome.WRITTEN, log.append(LoggingProcess.wrote(refusedAt)));
             sync(storage);
@@ -71,7 +71,7 @@ class FullDiskIT {
         }
     }
 
-    /** Gives the first that was refused. All others get to the disk. */
+    /** Returns the first refused record. All earlier ones reach the disk. */
     private static long appendFrom(long first, FileStorage storage, ReplicaLog log) {
         long sequence = first;
         while (log.append(LoggingProcess.wrote(sequence)) == Outcome.WRITTEN) {

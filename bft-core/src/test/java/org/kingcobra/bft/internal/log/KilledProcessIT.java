@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What was confirmed as synced is there after {@code kill -9}, whenever that comes. */
+/** Records that were confirmed as synced survive {@code kill -9} at any moment. */
 class KilledProcessIT {
     private static final int LINES_MAX = 300;
 
@@ -59,7 +59,7 @@ class KilledProcessIT {
             for (int line = ThreadLocalRandom.current().nextInt(LINES_MAX); line > 0; line--) {
                 said.readLine();
             }
-            process.toHandle().destroyForcibly(); // which leaves what it said to be read
+            process.toHandle().destroyForcibly(); // Its output can still be read.
             long confirmed = Long.parseLong(found);
             for (String line = said.readLine(); line != null; line = said.readLine()) {
                 confirmed = line.isEmpty() ? confirmed : Math.max(confirmed, Long.parseLong(line));

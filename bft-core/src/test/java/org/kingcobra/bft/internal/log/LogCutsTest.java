@@ -30,7 +30,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
-/** Snapshots, and the log that is cut for them. */
+/** Snapshots, and the truncation of the log at them. */
 class LogCutsTest extends LogScene {
     @Test
     void aSnapshotInSlicesCountsOnlyWhenItIsWholeAndLosesNoRecord() {
@@ -91,7 +91,7 @@ class LogCutsTest extends LogScene {
 
     /** With a checkpoint every ten sequences. */
     @Test
-    void aLogThatWasCutSaysForWhichCheckpointSoThatNoOlderStateIsGoneOnFrom() {
+    void aTruncatedLogNamesItsCheckpointAndRulesOutOlderStates() {
         live();
         grow(1, 19);
         assertEquals(Cut.NONE, recover().cut());
@@ -123,7 +123,7 @@ class LogCutsTest extends LogScene {
     }
 
     @Test
-    void aCutForWhichThereIsNoRoomHasNotHappened() {
+    void aTruncationWithoutSpaceChangesNothing() {
         live();
         grow(1, 10);
         append(led(5), wrote(11));
@@ -141,7 +141,7 @@ class LogCutsTest extends LogScene {
     }
 
     @Test
-    void aNewIncarnationHasNothingThatWasCut() {
+    void theLogOfANewIncarnationHasNoCut() {
         live();
         grow(1, 40);
         assertEquals(
@@ -153,9 +153,9 @@ class LogCutsTest extends LogScene {
                 recover().incarnation());
     }
 
-    /** Else a disk that has room for three snapshots would have none for the state with which the new incarnation goes on. */
+    /** Otherwise a disk with space for three snapshots would have none for the state of the new incarnation. */
     @Test
-    void aNewIncarnationKeepsTheNewestSnapshotOfTheOneBeforeAlone() {
+    void aNewIncarnationKeepsOnlyTheNewestSnapshot() {
         live();
         grow(1, 40);
         storage.truncate(last(LogFiles.SEGMENT), 10);
@@ -186,7 +186,7 @@ class LogCutsTest extends LogScene {
     }
 
     @Test
-    void aSegmentWhoseCutNamesNoDigestIsNone() {
+    void aSegmentWhoseCutLacksADigestIsRefused() {
         ByteString header = SegmentProto.newBuilder()
                 .setCut(CutProto.newBuilder().setSequence(3).setState(ByteString.copyFromUtf8("short")))
                 .build()
@@ -208,12 +208,12 @@ class LogCutsTest extends LogScene {
     }
 
     @Test
-    void whatACrashHasKeptFromBeingDeletedGoesAtTheNextStart() {
+    void deletionsThatACrashPreventedAreRepeatedAtTheNextStart() {
         live();
         grow(1, 39);
         append(wrote(40));
         assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(40)));
-        storage.crash(100); // all of it is on disk, and what it replaces is as well
+        storage.crash(100); // The snapshot is on disk, and so are the segments that it replaces.
         int segments = LogFiles.numbers(storage, LogFiles.SEGMENT).size();
         assertEquals(3, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size());
         Recovered recovered = recover();
@@ -223,9 +223,9 @@ class LogCutsTest extends LogScene {
         assertEquals(recovered.records(), recover().records());
     }
 
-    /** Else a replica that fell after could never take over a state, and a log would grow until the disk is full. */
+    /** Otherwise a lagging replica could never install a state, and its log would grow until the disk is full. */
     @Test
-    void aDiskWithRoomForTwoSnapshotsTakesAThird() {
+    void aDiskWithSpaceForTwoSnapshotsTakesAThird() {
         live();
         grow(1, 40);
         assertEquals(Set.of(30L, 40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
@@ -239,9 +239,9 @@ class LogCutsTest extends LogScene {
         assertEquals(Optional.of(snapshot(50)), recover().snapshot());
     }
 
-    /** Else a replica would wait for room that it has itself, and never come to the next checkpoint. */
+    /** Otherwise a replica would wait for space that its own files take, and never reach the next checkpoint. */
     @Test
-    void whereThereIsNoRoomForARecordWhatLeadsToTheNewestSnapshotGoes() {
+    void aRecordWithoutSpaceDeletesTheFilesBeforeTheNewestSnapshot() {
         live();
         grow(1, 45);
         storage.hasRoomFor(10);
@@ -256,9 +256,9 @@ class LogCutsTest extends LogScene {
         assertTrue(recovered.records().containsAll(List.of(wrote(41), wrote(46))));
     }
 
-    /** Else the log would take the room that the next snapshot needs, and take more of it each time. */
+    /** Otherwise the log would take more and more of the space that the next snapshot needs. */
     @Test
-    void whereThereIsNoRoomForASnapshotTheLogIsCutForTheOneBefore() {
+    void aSnapshotWithoutSpaceTruncatesTheLogAtThePreviousOne() {
         live();
         grow(1, 49);
         append(wrote(50));
@@ -277,9 +277,9 @@ class LogCutsTest extends LogScene {
         assertEquals(Damage.NOTHING, recovered.damage());
     }
 
-    /** Else it would stay for ever, and take the room of those to come. */
+    /** Otherwise it would stay for ever, and take the space of later snapshots. */
     @Test
-    void aSnapshotThatACrashHasTornGoesAtTheNextStart() {
+    void aTornSnapshotIsDeletedAtTheNextStart() {
         live();
         grow(1, 20);
         append(wrote(21));

@@ -12,7 +12,7 @@ import org.kingcobra.bft.state.StateImage;
 
 /** Faults of the disk that must not go unnoticed. */
 class LogFaultsTest extends LogScene {
-    /** Only a failed sync stops the replica. Without one it would wait for room for ever. */
+    /** Only a failed sync stops the replica. Without one it would wait for space for ever. */
     @Test
     void aWriteThatFailsOnAnIdleLogAsksForASync() {
         live();

@@ -17,8 +17,9 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 
 /**
- * A process that logs until it is killed: WRITEs of the sequences from where its folder ends, in groups, with a snapshot now and then. Its
- * first line says up to which sequence it has found everything, each further one up to which everything is on disk.
+ * A process that logs WRITEs in groups until it is killed, with an occasional snapshot. It continues from the end of
+ * its folder. Its first line of output is the last sequence that it has recovered. Each further line is the last synced
+ * one.
  */
 public final class LoggingProcess {
     private static final int GROUP_MAX = 8;
@@ -74,7 +75,7 @@ public final class LoggingProcess {
         return new LogRecord.Wrote(vote, batch);
     }
 
-    /** Up to which sequence nothing is missing and everything is as it was written. */
+    /** The last sequence up to which all records are present and intact. */
     static long lastOf(Recovered recovered) {
         checkState(
                 recovered.damage() != Recovered.Damage.DAMAGED, "expected a whole log, found: %s", recovered.reason());
@@ -83,7 +84,7 @@ public final class LoggingProcess {
         checkState(state.orElse(0L) >= cut, "expected a state of %s or later, found %s", cut, state);
         long last = cut;
         for (LogRecord record : recovered.records()) {
-            last += record.equals(wrote(last + 1)) ? 1 : 0; // some before the cut may be there, too
+            last += record.equals(wrote(last + 1)) ? 1 : 0; // Some records before the cut may remain too.
         }
         return last;
     }

@@ -40,7 +40,7 @@ class ReplicaLogProperties {
         cutAt = 0;
     }
 
-    /** What may happen to a log. */
+    /** The operations and faults of a log. */
     enum Act {
         APPEND,
         STOP,
@@ -59,7 +59,7 @@ class ReplicaLogProperties {
     }
 
     @Property(tries = 300)
-    void whatWasSyncedSurvivesEveryCrashAndNothingElseAppears(
+    void syncedRecordsSurviveEveryCrashAndNoOthersAppear(
             @ForAll("acts") List<Act> before,
             @ForAll("acts") List<Act> between,
             @ForAll @IntRange(max = 100) int firstPercent,
@@ -72,9 +72,9 @@ class ReplicaLogProperties {
     }
 
     @Property(tries = 400)
-    void noFaultInWhatWasSyncedHidesAVote(
+    void noFaultInSyncedDataHidesAVote(
             @ForAll("acts") List<Act> acts,
-            @ForAll @IntRange(max = 100_000) int place,
+            @ForAll @IntRange(max = 100_000) int index,
             @ForAll @IntRange(max = 2) int how) {
         begin();
         acts.forEach(this::happen);
@@ -82,8 +82,8 @@ class ReplicaLogProperties {
         List<String> files = storage.files().stream()
                 .filter(file -> !file.startsWith(LogFiles.SNAPSHOT))
                 .toList();
-        String file = files.get(place % files.size());
-        int at = place % storage.read(file).size();
+        String file = files.get(index % files.size());
+        int at = index % storage.read(file).size();
         if (how == 0) {
             storage.flipBit(file, at);
         } else if (how == 1) {
@@ -98,7 +98,7 @@ class ReplicaLogProperties {
     }
 
     @Property(tries = 20)
-    void aLogThatIsAllThereIsFoundWhole(@ForAll("acts") List<Act> acts) {
+    void anUndamagedLogIsRecoveredCompletely(@ForAll("acts") List<Act> acts) {
         begin();
         acts.stream().filter(act -> act != Act.CHECKPOINT).forEach(this::happen);
         assertEquals(
@@ -182,7 +182,7 @@ class ReplicaLogProperties {
                 () -> "found " + brief(found) + " of " + brief(written) + ", synced " + syncedCount + ", cut at "
                         + opened.recovered().cut());
         assertTrue(
-                everWritten.containsAll(found)); // perhaps with some that a later segment would have made superfluous
+                everWritten.containsAll(found)); // It may include records that a later segment would have replaced.
         log = opened.log();
         written.clear();
         written.addAll(found);
@@ -199,7 +199,9 @@ class ReplicaLogProperties {
                 .toList();
     }
 
-    /** All that are after the checkpoint for which it says that it was cut, one that there was, and no lower stop than the newest. */
+    /**
+     * Whether the log holds all records after its cut, names a real checkpoint as that cut, and keeps the newest STOP.
+     */
     private boolean holdsAll(Recovered recovered, List<LogRecord> expected) {
         List<LogRecord> found = recovered.records();
         long cut = recovered.cut().sequence();

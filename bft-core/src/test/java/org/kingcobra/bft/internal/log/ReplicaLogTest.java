@@ -51,7 +51,7 @@ class ReplicaLogTest extends LogScene {
     }
 
     @Test
-    void halfARecordAtTheEndIsCutAndTheLogGoesOn() {
+    void aTornRecordAtTheEndIsDroppedAndTheLogContinues() {
         live();
         append(wrote(1), wrote(2));
         String file = last(LogFiles.SEGMENT);
@@ -65,7 +65,7 @@ class ReplicaLogTest extends LogScene {
     }
 
     @Test
-    void roomThatAFileWasGivenInAdvanceIsNoDamage() {
+    void preallocatedSpaceIsNoDamage() {
         live();
         append(wrote(1));
         storage.append(last(LogFiles.SEGMENT), ByteString.copyFrom(new byte[100]));
@@ -84,7 +84,7 @@ class ReplicaLogTest extends LogScene {
         assertEquals(List.of(), recovered.records());
     }
 
-    /** A power cut may leave any of the sectors that were to be synced: that is no reason to take all votes for lost. */
+    /** A power failure may persist any subset of the unsynced sectors. That must not count as the loss of votes. */
     @Test
     void aLaterRecordMayGetToTheDiskBeforeAnEarlierOne() {
         live();
@@ -190,7 +190,7 @@ class ReplicaLogTest extends LogScene {
     }
 
     @Test
-    void aFullDiskRefusesARecordAndTakesItWhenThereIsRoomAgain() {
+    void aFullDiskRefusesARecordUntilSpaceIsFree() {
         live();
         append(wrote(1));
         storage.hasRoomFor(10);
@@ -203,7 +203,7 @@ class ReplicaLogTest extends LogScene {
     }
 
     @Test
-    void whatAFailedWriteLeftBehindDoesNotHideWhatFollows() {
+    void theRemainsOfAFailedWriteHideNoLaterRecord() {
         live();
         append(wrote(1));
         storage.failHalfWay(true);

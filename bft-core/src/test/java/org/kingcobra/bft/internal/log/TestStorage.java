@@ -17,12 +17,12 @@ public final class TestStorage implements Storage {
 
     private final TreeMap<String, ByteString> synced = new TreeMap<>();
     public final List<SetAside> setAside = new ArrayList<>();
-    private long roomBytes = Long.MAX_VALUE;
+    private long freeBytes = Long.MAX_VALUE;
     private boolean failsHalfWay;
 
     @Override
     public Outcome append(String file, ByteString bytes) {
-        if (bytes.size() > roomBytes) {
+        if (bytes.size() > freeBytes) {
             return Outcome.NO_SPACE;
         }
         if (failsHalfWay) {
@@ -53,7 +53,7 @@ public final class TestStorage implements Storage {
     }
 
     public void hasRoomFor(long bytes) {
-        roomBytes = bytes;
+        freeBytes = bytes;
     }
 
     public void failHalfWay(boolean fails) {
@@ -65,7 +65,9 @@ public final class TestStorage implements Storage {
         synced.putAll(files);
     }
 
-    /** The power fails; of what was not synced, so many percent of every file is there, and deletions may be undone. */
+    /**
+     * Simulates a power failure. This percentage of each file's unsynced bytes survives, and deletions may be undone.
+     */
     public void crash(int percent) {
         TreeMap<String, ByteString> left = new TreeMap<>(synced);
         if (percent > 50) {
@@ -84,7 +86,7 @@ public final class TestStorage implements Storage {
         sync();
     }
 
-    /** Another disk with what a crash would leave of this one. */
+    /** A copy of this disk as a crash would leave it. */
     public TestStorage asAfterACrash() {
         TestStorage other = new TestStorage();
         other.files.putAll(synced);
@@ -98,7 +100,7 @@ public final class TestStorage implements Storage {
         replace(file, ByteString.copyFrom(bytes));
     }
 
-    /** For good, as if it had been so when it was synced. */
+    /** Replaces a file's synced content. */
     private void replace(String file, ByteString content) {
         files.put(file, content);
         synced.put(file, content);
@@ -110,7 +112,7 @@ public final class TestStorage implements Storage {
 
     @Override
     public Outcome archive(String file, ByteString bytes) {
-        if (bytes.size() > roomBytes) {
+        if (bytes.size() > freeBytes) {
             return Outcome.NO_SPACE;
         }
         archived.put(file, bytes);
@@ -129,7 +131,7 @@ public final class TestStorage implements Storage {
 
     @Override
     public Outcome setAside(String reason, long lastSequence) {
-        if (roomBytes < reason.length()) {
+        if (freeBytes < reason.length()) {
             return Outcome.NO_SPACE;
         }
         setAside.add(new SetAside(reason, lastSequence, new TreeMap<>(files)));

@@ -158,7 +158,7 @@ class VoteRingTest {
     }
 
     @Test
-    void theReaderGoesOnAfterDamageAndAfterForgedHeadersThatEachClaimTheWholeFile() {
+    void theReaderContinuesAfterDamageAndAfterForgedHeadersThatEachClaimTheWholeFile() {
         order(12);
         ByteBuffer headers = ByteBuffer.allocate(4 << 20);
         while (headers.remaining() >= Frame.HEADER_BYTES) {

@@ -82,7 +82,7 @@ class WriteBarrierProperties {
     private void sync(WriteBarrier barrier) {
         long position = barrier.beginSync();
         storage.sync();
-        vote(barrier); // while the disk is at work
+        vote(barrier); // This happens while the sync is in progress.
         released.addAll(barrier.synced(position));
     }
 

@@ -77,7 +77,7 @@ class WriteBarrierTest {
         assertFalse(barrier.needsSync());
     }
 
-    /** A replica is ready once its seat is on disk, although under load it is never at rest. */
+    /** A replica is ready once its membership is on disk, although under load it is never at rest. */
     @Test
     void aPositionIsOnDiskWhileLaterRecordsAreNot() {
         WriteBarrier barrier = started(Durability.DURABLE);
@@ -104,14 +104,14 @@ class WriteBarrierTest {
     }
 
     @Test
-    void whereTheDiskIsAfterACheckpointDoesNotWaitForIt() {
+    void inAsyncModeACheckpointDoesNotWaitForTheDisk() {
         WriteBarrier hasty = started(Durability.ASYNC);
         assertEquals(List.of(DELIVER, CHECKPOINT), hasty.offer(List.of(DECIDED, DELIVER, CHECKPOINT)));
     }
 
-    /** What led to it is not in the log. */
+    /** The log lacks the records that led to that state. */
     @Test
-    void whatFollowsOnAStateFromOthersWaitsForIt() {
+    void effectsAfterATransferredStateWaitForItsSync() {
         WriteBarrier barrier = started(Durability.DURABLE);
         barrier.takeOver(STATE);
         assertEquals(List.of(), barrier.offer(List.of(DELIVER)));
@@ -120,7 +120,7 @@ class WriteBarrierTest {
     }
 
     @Test
-    void aFullDiskKeepsAllBackThatFollowsOnAStateFromOthers() {
+    void aFullDiskHoldsBackAllEffectsAfterATransferredState() {
         WriteBarrier barrier = started(Durability.DURABLE);
         storage.hasRoomFor(0);
         barrier.takeOver(STATE);
@@ -133,7 +133,7 @@ class WriteBarrierTest {
     }
 
     @Test
-    void nobodyWaitsForAStateWhereNobodyWaitsForTheDisk() {
+    void withoutDurableVotesNoEffectWaitsForATransferredState() {
         WriteBarrier hasty = started(Durability.ASYNC);
         hasty.takeOver(STATE);
         assertEquals(List.of(DELIVER), hasty.offer(List.of(DELIVER)));
@@ -159,7 +159,7 @@ class WriteBarrierTest {
     }
 
     @Test
-    void aFullDiskKeepsTheVoteBackUntilThereIsRoom() {
+    void aFullDiskHoldsBackAVoteUntilSpaceIsFree() {
         WriteBarrier barrier = started(Durability.DURABLE);
         storage.hasRoomFor(0);
         assertEquals(List.of(), barrier.offer(List.of(WROTE, WRITE)));
@@ -220,7 +220,7 @@ class WriteBarrierTest {
     }
 
     @Test
-    void whoWasStoppedInGoodOrderGoesOnOnceAlthoughNothingWaitedForItsDisk() {
+    void aCleanStopInAsyncModeLetsOneStartContinueTheIncarnation() {
         started(Durability.ASYNC);
         ReplicaLog.Opened stopped = open();
         assertEquals(Outcome.WRITTEN, stopped.log().vouch(true));
@@ -240,7 +240,7 @@ class WriteBarrierTest {
     }
 
     @Test
-    void aReplicaWithItsVotesGoesOnAfterASync() {
+    void aReplicaWithItsVotesContinuesAfterASync() {
         WriteBarrier before = started(Durability.DURABLE);
         before.offer(List.of(WROTE, WRITE));
         sync(before);
