@@ -52,7 +52,7 @@ final class ServiceBugs {
                 bug(
                         "forgotten-client-acts-again",
                         "what a client did that lost its place to others can be done once more",
-                        in("ClientTable", "anybody.raiseFloor(drop(silent));", "drop(silent);")));
+                        in("ClientTable", "anybody.raiseFloor(drop(idle));", "drop(idle);")));
     }
 
     static List<PlantedBug> instancesAndTime() {
@@ -62,8 +62,8 @@ final class ServiceBugs {
                         "an instance that lost its place to another of its key can execute its operations again",
                         in(
                                 "ClientTable",
-                                "return drop(Collections.min(windowsOf(key), SILENT_FIRST));",
-                                "return 0 * drop(Collections.min(windowsOf(key), SILENT_FIRST));")),
+                                "return drop(Collections.min(windowsOf(key), IDLE_FIRST));",
+                                "return 0 * drop(Collections.min(windowsOf(key), IDLE_FIRST));")),
                 bug(
                         "instances-share-a-window",
                         "all instances of a key have one floor and one set of numbers",
@@ -76,8 +76,8 @@ final class ServiceBugs {
                         "a batch is judged by the state of now, not by that of a window before it",
                         in(
                                 "BatchValidation",
-                                "&& !host.get().wasSpentFor(sequence, valid))",
-                                "&& !host.get().isSpent(valid))")),
+                                "&& !executor.get().wasSpentFor(sequence, valid))",
+                                "&& !executor.get().isSpent(valid))")),
                 bug(
                         "time-of-one-clock",
                         "agreed time is what the clock shows that is furthest ahead",

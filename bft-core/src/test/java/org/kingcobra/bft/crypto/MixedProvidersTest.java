@@ -43,11 +43,14 @@ class MixedProvidersTest {
                 .map(check -> new BatchExecutor(GENESIS, check, List.of(Mount.of(Counter::new))))
                 .toList();
         List<Integer> executed = executors.stream()
-                .map(executor ->
-                        executor.apply(DecidedBatch.wrapping(1, envelopes)).leaves().size())
+                .map(executor -> executor.apply(DecidedBatch.wrapping(1, envelopes))
+                        .leaves()
+                        .size())
                 .toList();
-        assertEquals(1, executors.stream().map(BatchExecutor::chainHead).distinct().count());
-        assertEquals(1, executors.stream().map(BatchExecutor::stateRoots).distinct().count());
+        assertEquals(
+                1, executors.stream().map(BatchExecutor::chainHead).distinct().count());
+        assertEquals(
+                1, executors.stream().map(BatchExecutor::stateRoots).distinct().count());
         assertEquals(1, executed.get(0)); // the one without torsion
     }
 

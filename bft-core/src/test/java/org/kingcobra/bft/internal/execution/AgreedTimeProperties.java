@@ -21,7 +21,8 @@ class AgreedTimeProperties {
     private static final List<Integer> SIZES = List.of(1, 2, 3, 4, 5, 6, 7, 10);
 
     @Property
-    void agreedTimeNeverGoesBackAndEqualsItsDefinition(@ForAll("sizes") int n, @ForAll("readings") List<Reading> readings) {
+    void agreedTimeNeverGoesBackAndEqualsItsDefinition(
+            @ForAll("sizes") int n, @ForAll("readings") List<Reading> readings) {
         AgreedTime time = AgreedTime.none(new GroupSize(n));
         List<Long> latest = new ArrayList<>(Collections.nCopies(n, AgreedTime.NONE));
         for (Reading reading : readings) {

@@ -213,7 +213,8 @@ class ConvictionsTest {
         expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(ALICE, accusation));
         group.order(KEYS.get(4), accusation).orThrow();
         assertEquals(
-                Kind.VOTED_TWICE, group.executor.faultRecord().convictions().get(0).offence());
+                Kind.VOTED_TWICE,
+                group.executor.faultRecord().convictions().get(0).offence());
     }
 
     @Test
@@ -229,7 +230,8 @@ class ConvictionsTest {
         confirm(2);
         assertEquals(List.of(3), skipped());
         assertEquals(
-                group.executor.sequence() + WINDOW, group.executor.newestMembership().firstSequence());
+                group.executor.sequence() + WINDOW,
+                group.executor.newestMembership().firstSequence());
     }
 
     /** The convicted replica itself has such a state, because its own history refutes none of its replies. */
@@ -282,7 +284,8 @@ class ConvictionsTest {
         group.idle(Sanctions.STANDBY_LAG_BATCHES_MAX);
         group.endorseAll();
         assertEquals(0, group.executor.configurations().newest().number(), "a silent standby changes nothing");
-        assertEquals(OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(5).id()));
+        assertEquals(
+                OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(5).id()));
         expect(CoreStatus.RECONFIGURATION_REFUSED, group.order(KEYS.get(5), CoreCommands.takeOver(1)));
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(2));
 
@@ -292,7 +295,8 @@ class ConvictionsTest {
         assertEquals(List.of(0, 2, 3, 5), group.executor.configuration().voters());
         assertEquals(List.of(), skipped());
         assertEquals(
-                Optional.of(5), group.executor.faultRecord().convictions().get(0).replacedBy());
+                Optional.of(5),
+                group.executor.faultRecord().convictions().get(0).replacedBy());
     }
 
     @Test
@@ -402,7 +406,9 @@ class ConvictionsTest {
         sanction(4);
         sanction(0);
         assertEquals(List.of(5, 6), group.executor.faultRecord().standbys());
-        assertEquals(OptionalInt.empty(), group.executor.rankToTakeOver(KEYS.get(4).id()));
-        assertEquals(OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(6).id()));
+        assertEquals(
+                OptionalInt.empty(), group.executor.rankToTakeOver(KEYS.get(4).id()));
+        assertEquals(
+                OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(6).id()));
     }
 }

@@ -97,7 +97,8 @@ final class GovernedExecutor {
     }
 
     Reply order(ByteString envelope) {
-        Execution execution = executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
+        Execution execution =
+                executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
         return EnvelopeAnswer.parse(execution.leaves().get(0).leaf())
                 .orElseThrow()
                 .replies()

@@ -80,7 +80,8 @@ class RejoinTest {
 
     @Test
     void aNewIncarnationIsAMemberAWindowLater() {
-        assertEquals(new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0, List.of()), executor.membership());
+        assertEquals(
+                new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0, List.of()), executor.membership());
         assertEquals(CoreStatus.DONE.code(), rejoin(REPLICAS.get(2), SECOND));
         MembershipChange next = new MembershipChange(1, 4, List.of(FIRST, FIRST, SECOND, FIRST), 0, List.of());
         assertEquals(0, executor.membership().id());
@@ -150,7 +151,8 @@ class RejoinTest {
         for (int i = 0; !executor.membership().nonces().get(1).equals(SECOND); i++) {
             assertTrue(i < 2 * shortest.window(), "it must have got its turn");
             ByteString faulty = rejoin(REPLICAS.get(2), nonce(i), i + 2, i + 2);
-            executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(faulty.toByteArray(), waiting.toByteArray())));
+            executor.apply(DecidedBatch.wrapping(
+                    executor.sequence() + 1, List.of(faulty.toByteArray(), waiting.toByteArray())));
         }
     }
 

@@ -153,11 +153,13 @@ class ServiceVersionsTest {
         beginWithTheOldRelease();
         List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(5)));
         assertEquals(
-                "version 1 at 0", group.executor.read(Shop.TAG, ByteString.EMPTY).text());
+                "version 1 at 0",
+                group.executor.read(Shop.TAG, ByteString.EMPTY).text());
         announce(List.of(0, 1, 2, 3), NEW);
         List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(7)));
         assertEquals(
-                "version 2 at 7", group.executor.read(Shop.TAG, ByteString.EMPTY).text());
+                "version 2 at 7",
+                group.executor.read(Shop.TAG, ByteString.EMPTY).text());
     }
 
     @Test
@@ -216,7 +218,8 @@ class ServiceVersionsTest {
         ByteString withheld = signer.sign(
                 100,
                 100,
-                List.of(new RequestedOperation(CoreCommands.TAG, newExecutor(NEW).announcement())));
+                List.of(new RequestedOperation(
+                        CoreCommands.TAG, newExecutor(NEW).announcement())));
         group.order(signer.sign(
                         101,
                         100,

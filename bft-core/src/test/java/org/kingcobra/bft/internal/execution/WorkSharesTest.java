@@ -65,7 +65,8 @@ class WorkSharesTest {
 
     private static ByteString envelope(Identity signer, int operations, String steps) {
         RequestedOperation operation = new RequestedOperation(1, ByteString.copyFromUtf8(steps));
-        return new EnvelopeSigner(ServiceHarness.groupId(), signer).sign(1, 1, Collections.nCopies(operations, operation));
+        return new EnvelopeSigner(ServiceHarness.groupId(), signer)
+                .sign(1, 1, Collections.nCopies(operations, operation));
     }
 
     private static List<String> texts(List<Reply> replies) {

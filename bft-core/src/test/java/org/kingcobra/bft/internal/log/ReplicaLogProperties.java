@@ -181,8 +181,7 @@ class ReplicaLogProperties {
                 holdsAll(opened.recovered(), written.subList(0, syncedCount)),
                 () -> "found " + brief(found) + " of " + brief(written) + ", synced " + syncedCount + ", cut at "
                         + opened.recovered().cut());
-        assertTrue(
-                everWritten.containsAll(found)); // It may include records that a later segment would have replaced.
+        assertTrue(everWritten.containsAll(found)); // It may include records that a later segment would have replaced.
         log = opened.log();
         written.clear();
         written.addAll(found);
