@@ -7,6 +7,10 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.ReplicaState;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -22,7 +26,15 @@ final class MoneyInvariants implements Check {
     }
 
     @Override
-    public void executed(Executed event) {
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onExecuted(Executed event) {
         if (event.sequence() == book.sequence() && event.sequence() > checked) {
             checked = event.sequence();
             Ledger ledger = event.host().service(Ledger.class);
@@ -58,9 +70,8 @@ final class MoneyInvariants implements Check {
     }
 
     /** Everything that a ledger keeps twice, once: it takes a while. */
-    @Override
-    public void ended(Ending event) {
-        for (Standing standing : event.replicas()) {
+    private void onRunEnded(RunEnded event) {
+        for (ReplicaState standing : event.replicas()) {
             List<String> audit = standing.host()
                     .filter(host -> standing.hasArchive())
                     .map(host -> host.service(Ledger.class).audit())

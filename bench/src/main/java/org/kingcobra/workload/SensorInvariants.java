@@ -14,6 +14,8 @@ import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -35,18 +37,20 @@ final class SensorInvariants implements Check {
     }
 
     @Override
-    public void executed(Executed event) {
-        if (event.sequence() <= checked) {
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+if (executed.sequence() <= checked) {
             return; // by another replica, which came to the same
         }
-        checked = event.sequence();
+        checked = executed.sequence();
         String topic = FusionService.topic(config.channel());
-        event.execution().leaves().stream()
+        executed.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
                 .map(SensorInvariants::closed)
-                .forEach(round -> judge(event, round));
-        accuracy(event);
-    }
+                .forEach(round -> judge(executed, round));
+        accuracy(executed);
+}
+}
 
     private static ClosedRound closed(Answer told) {
         try {

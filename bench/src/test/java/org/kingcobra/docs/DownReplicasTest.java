@@ -2,7 +2,6 @@ package org.kingcobra.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
@@ -55,14 +53,11 @@ class DownReplicasTest {
                 .collect(Collectors.joining("+"));
         Scenario scenario = Scenario.parse("v2:" + replicas + SETTINGS + HEAL_MICROS + ":beyond:" + crashes);
         AtomicLong last = new AtomicLong();
-        Simulation.run(scenario, Workloads.named("counter"), new Observer() {
-            @Override
-            public void answered(Answered event, ByteString leaf) {
-                if (event.atMicros() < HEAL_MICROS) {
-                    last.set(event.atMicros());
+        Simulation.run(scenario, Workloads.named("counter"), event -> {
+if (event instanceof Answered answered && answered.atMicros() < HEAL_MICROS) {
+                    last.set(answered.atMicros());
                 }
-            }
-        });
+});
         return last.get() > GOES_ON_AFTER_MICROS;
     }
 

@@ -18,6 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.ClientMisbehaved;
+import org.kingcobra.sim.check.SimEvent.CrashInjected;
+import org.kingcobra.sim.check.SimEvent.Restarted;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.CrashPoint;
@@ -177,19 +181,21 @@ class DrawnSchedulesTest {
         missing.addAll(EnumSet.allOf(ClientFaultKind.class));
         Observer watcher = new Observer() {
             @Override
-            public void struck(long atMicros, int replicaId, CrashPoint when) {
-                missing.remove(when);
+public void on(SimEvent event) {
+if (event instanceof CrashInjected injected) {
+                missing.remove(injected.point());
+            } else if (event instanceof Restarted restarted) {
+                missing.remove(restarted.disk());
+            } else if (event instanceof ClientMisbehaved misbehaved) {
+                missing.remove(misbehaved.kind());
             }
+}
 
-            @Override
-            public void restarted(long atMicros, int replicaId, DiskOutcome found) {
-                missing.remove(found);
-            }
 
-            @Override
-            public void misbehaved(long atMicros, int client, ClientFaultKind how) {
-                missing.remove(how);
-            }
+
+            
+
+            
         };
         for (long seed = 0; seed < RARE_WITHIN && !missing.isEmpty(); seed++) {
             Scenario scenario = Simulation.generate(seed, 4);

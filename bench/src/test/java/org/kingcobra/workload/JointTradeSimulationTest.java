@@ -47,9 +47,10 @@ import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.MacTransaction;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Executed;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.junit.Sim;
 import org.kingcobra.sim.junit.SimTest;
@@ -324,9 +325,9 @@ class JointTradeSimulationTest {
         }
 
         @Override
-        public void executed(Executed event) {
-            if (event.sequence() == sequence) {
-                Ledger ledger = event.host().service(Ledger.class);
+public void on(SimEvent event) {
+if (event instanceof Executed executed && executed.sequence() == sequence) {
+                Ledger ledger = executed.host().service(Ledger.class);
                 assertEquals(
                         holders,
                         IntStream.rangeClosed(1, holders.size())
@@ -336,6 +337,6 @@ class JointTradeSimulationTest {
                 SEEN.add("compared");
                 sequence = 0;
             }
-        }
+}
     }
 }

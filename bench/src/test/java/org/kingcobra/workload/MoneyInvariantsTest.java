@@ -26,9 +26,9 @@ import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.sim.check.Check.Ending;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Standing;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.ReplicaState;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violations;
 
 /** A ledger and the book that is kept by hand; where the two are told of different things, that is seen. */
@@ -64,7 +64,7 @@ class MoneyInvariantsTest {
             assertEquals(expected.orElse(reply), reply);
         }
         Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
-        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
+        invariants.on(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
     }
 
     private static RequestedOperation spend(int serial, int hop, ClientId receiver) {
@@ -77,8 +77,8 @@ class MoneyInvariantsTest {
     }
 
     private List<String> found() {
-        invariants.ended(new Ending(
-                99, List.of(new Standing(2, Optional.of(harness.unwrap(BatchExecutor.class)), true)), List.of()));
+        invariants.on(new RunEnded(
+                99, List.of(new ReplicaState(2, Optional.of(harness.unwrap(BatchExecutor.class)), true)), List.of()));
         return findings.list().stream().map(violation -> violation.invariant()).toList();
     }
 

@@ -25,7 +25,7 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionService;
-import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.random.RandomStream;
@@ -52,7 +52,7 @@ class SensorWorkloadTest {
         List<Answer> leaves =
                 harness.events().stream().map(SensorWorkloadTest::leaf).toList();
         Execution execution = new Execution(1, harness.chainHead(), leaves, new MerkleTree(List.of()));
-        invariants.executed(new Executed(0, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
+        invariants.on(new Executed(0, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
         return findings.list();
     }
 

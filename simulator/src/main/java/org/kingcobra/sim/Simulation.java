@@ -33,7 +33,7 @@ public final class Simulation {
     /** In a third of the schedules, several instances share each client's key. */
     private static final List<Integer> INSTANCES = List.of(1, 1, 1, 1, 2, 3);
 
-    private static final Observer NOBODY = new Observer() {};
+    
 
     private Simulation() {}
 
@@ -53,21 +53,12 @@ public final class Simulation {
         Swarm swarm = Swarm.draw(random, replicas);
 
         FaultPlan plan = PlanGenerator.generate(random, swarm);
-        Scenario drawn = new Scenario(
-                replicas,
-                seed,
-                workload.name(),
-                swarm.settings()
+        Scenario drawn = Scenario.builder().replicas(replicas).seed(seed).workload(workload.name()).settings(swarm.settings()
                         .with(Swarm.shortcuts(RandomStream.named(seed, "shortcuts")))
                         .withDeferralBytesMax(Swarm.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
                         .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover")))
-                        .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term"))),
-                load(random, swarm)
-                        .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)),
-                swarm.healAtMicros(),
-                false,
-                plan,
-                deployment(RandomStream.named(seed, "deployment"), swarm, workload));
+                        .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term")))).load(load(random, swarm)
+                        .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES))).healAtMicros(swarm.healAtMicros()).plan(plan).deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload)).build();
         return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0 ? FaultFreeRuns.of(drawn) : drawn;
     }
 
@@ -111,7 +102,7 @@ public final class Simulation {
 
     /** Runs it with a workload of the caller's own, in the size that the scenario says. */
     public static SimReport run(Scenario scenario, Workload workload) {
-        return run(scenario, workload, NOBODY);
+        return run(scenario, workload, event -> {});
     }
 
 /** As {@link #run(Scenario, Workload)}, and passes each event of the run to an observer. */

@@ -18,6 +18,9 @@ import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.workload.market.FraudModel.Proven;
@@ -63,14 +66,21 @@ final class MarketInvariants implements Check {
     }
 
     @Override
-    public void signed(Signed event) {
+public void on(SimEvent event) {
+if (event instanceof Signed signed) {
+onSigned(signed);
+} else if (event instanceof Executed executed) {
+onExecuted(executed);
+}
+}
+
+private void onSigned(Signed event) {
         if (!event.honest()) {
             dishonest.add(event.envelope().client());
         }
     }
 
-    @Override
-    public void executed(Executed event) {
+    private void onExecuted(Executed event) {
         if (event.sequence() > heard) {
             unheard.putIfAbsent(event.sequence(), event.execution());
         }

@@ -134,7 +134,7 @@ class SimCommandsTest {
                 + "beyond:byz,0,0-ever,SILENT+byz,1,0-ever,SILENT");
         CommandRun run = CommandRun.of("sim", "replay", drawn.toString());
         assertEquals(ExitCode.FOUND_WRONG, run.status(), run::err);
-        assertTrue(run.lines().get(0).matches("violates I\\d+, that .*"), run::out);
+        assertTrue(run.lines().get(0).matches("violates I\\d+ [a-z-]+: .*"), run::out);
         assertTrue(run.out().contains("of which 1 may be faulty, and more are let be, "), run::out);
         assertTrue(run.lines().size() >= 5 && run.lines().size() <= 15, run::out);
     }

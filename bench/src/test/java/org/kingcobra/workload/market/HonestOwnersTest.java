@@ -54,7 +54,7 @@ class HonestOwnersTest {
         ClientLoad load = new ClientLoad(CLIENTS, operationsEach, TOGETHER, THINK_MICROS);
         int runs = 0;
         while (deeds(tally) < deedsMin || tally.of(Kind.CONVICTIONS) == 0) {
-            Scenario scenario = new Scenario(4, runs++, market.name(), SETTINGS, load, 0, false, FaultPlan.EMPTY)
+            Scenario scenario = Scenario.builder().replicas(4).seed(runs++).workload(market.name()).settings(SETTINGS).load(load).healAtMicros(0).plan(FaultPlan.EMPTY).build()
                     .with(Deployment.PLAIN.withClockMicros(CLOCK_MICROS));
             SimReport report = Simulation.run(scenario, market);
             assertEquals(List.of(), report.violations(), scenario.toString());

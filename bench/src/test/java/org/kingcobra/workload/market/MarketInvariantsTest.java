@@ -39,8 +39,8 @@ import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.request.RequestService;
-import org.kingcobra.sim.check.Check.Executed;
 import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violations;
 
 /** The services and the book of promises; where the two are told of different things, that is seen. */
@@ -130,7 +130,7 @@ class MarketInvariantsTest {
                 .toList();
         eventsSeen += events.size();
         Execution execution = new Execution(sequence, harness.chainHead(), events, new MerkleTree(List.of()));
-        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
+        invariants.on(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
     }
 
     private void advanceTo(long micros) {

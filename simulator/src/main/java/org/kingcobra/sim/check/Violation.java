@@ -18,35 +18,40 @@ import org.jspecify.annotations.Nullable;
 public record Violation(String invariant, long atMicros, int node, long sequence, String what, List<String> details) {
     public static final int NOWHERE = -1;
 
-    /** What must hold, from I0 on. */
-    public static final List<String> INVARIANTS = ImmutableList.of(
-            "no bug stops a replica",
-            "correct replicas agree, batch by batch",
-            "nothing is executed that its client has not signed",
-            "no operation is executed twice",
-            "no coin is in two places",
-            "what was minted is held or gone",
-            "every answer is the one that the service gives alone and in order",
-            "what ended before something else was asked for comes before it",
-            "what a client was told is never lost",
-            "once faults have ended, everybody is answered and all correct replicas converge",
-            "nobody honest is accused",
-            "who votes for or proposes two values, or what nobody signed, or tells a client what f+1 contradict, is reported",
-            "what is fused is within what honest sensors have read, and holds the truth if all were heard",
-            "what others can make a replica keep is bounded",
-            "equal seeds give equal runs",
-            "what an honest replica signs keeps what it has promised, and it can prove each decision that it sends",
-            "agreed time is the one that the ordered readings give",
-            "a service refuses what it cannot do: it does not throw, and a refusal changes nothing",
-            "correct replicas judge a batch alike, and begin a membership together",
-            "a correct leader is left only when it was late",
-            "what has a deadline ends at it, and money goes where it was promised",
-            "what the test itself says holds after every operation",
-            "a service switches only to a version that all voters have announced, or a quorum after the authority's order",
-            "a new release can continue the history of the earlier one",
-            "the group's record convicts no honest replica",
-            "with timely links and no faulty replica, no leader is replaced before its term ends",
-            "with timely links and no faulty replica, each correct client gets its share");
+    /** The number of the last invariant. */
+public static final int LAST_INVARIANT = 26;
+
+private record Rule(String name, String statement) {}
+
+    /** The invariants by number, from I0 on. */
+    private static final List<Rule> RULES = ImmutableList.of(
+new Rule("no-library-bug", "no bug in the library stops a replica"),
+new Rule("agreement", "correct replicas agree, batch by batch"),
+new Rule("validity", "nothing is executed that its client has not signed"),
+new Rule("exactly-once", "no operation is executed twice"),
+new Rule("no-double-spend", "no coin is in two places"),
+new Rule("money-is-conserved", "every minted coin is held or was destroyed"),
+new Rule("correct-replies", "every answer is the one that the service gives alone and in order"),
+new Rule("linearizability", "an operation that ended before another began is ordered before it"),
+new Rule("durability", "an acknowledged operation is never lost"),
+new Rule("liveness", "once faults have ended, every client is answered and all correct replicas converge"),
+new Rule("no-false-accusation", "no honest replica is accused"),
+new Rule("faults-are-reported", "a replica is reported if it equivocates, proposes a forged envelope, or sends a reply that f+1 contradict"),
+new Rule("fusion-is-sound", "a fused value is within the readings of the honest sensors, and holds the truth if all of them were received"),
+new Rule("bounded-resources", "other nodes cannot make a replica use unbounded memory or disk"),
+new Rule("determinism", "equal seeds give equal runs"),
+new Rule("votes-are-kept", "an honest replica's votes never contradict its earlier ones, and it can prove each decision that it sends"),
+new Rule("agreed-time", "agreed time is the one that the ordered readings give"),
+new Rule("service-never-throws", "a service refuses what it cannot do: it does not throw, and a refusal changes nothing"),
+new Rule("voters-are-consistent", "correct replicas judge a batch alike, and begin a membership together"),
+new Rule("no-needless-leader-change", "a correct leader is replaced only when it was late"),
+new Rule("deadlines-are-met", "everything with a deadline ends at it, and money goes where it was promised"),
+new Rule("test-invariant", "the test's own invariants hold after every operation"),
+new Rule("version-switch", "a service switches only to a version that all voters have announced, or a quorum after the authority's order"),
+new Rule("release-is-compatible", "a new release can continue the history of the earlier one"),
+new Rule("no-false-conviction", "the group's record convicts no honest replica"),
+new Rule("full-terms", "with timely links and no faulty replica, no leader is replaced before its term ends"),
+new Rule("fair-shares", "with timely links and no faulty replica, each correct client gets its share"));
 
     public Violation {
         checkArgument(
@@ -65,14 +70,23 @@ public record Violation(String invariant, long atMicros, int node, long sequence
         return new Violation("I23", atMicros, node, sequence, "a release refuses to run: " + refusal, List.of(advice));
     }
 
-    /** What should have held. */
-    public String broken() {
-        return INVARIANTS.get(Integer.parseInt(invariant.substring(1)));
-    }
+    /** The number and the short name of the invariant, such as {@code I17 service-never-throws}. */
+public String label() {
+return invariant + " " + rule().name();
+}
+
+/** The statement of the invariant, as one clause. */
+public String statement() {
+return rule().statement();
+}
+
+private Rule rule() {
+return RULES.get(Integer.parseInt(invariant.substring(1)));
+}
 
     @Override
     public String toString() {
-        return invariant + " at " + atMicros + " us"
+        return label() + " at " + atMicros + " us"
                 + (node == NOWHERE ? "" : ", node " + node)
                 + (sequence == 0 ? "" : ", sequence " + sequence)
                 + ": " + what;

@@ -7,6 +7,7 @@ import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderSettings.Shortcuts;
@@ -15,24 +16,10 @@ import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
 
 /**
- * All that a run depends on. Its text form is the replay string: one word for a shell, and the same run on every machine as long
- * as its version is known.
- *
- * @param workload the name of what clients ask for
- * @param healAtMicros when faults end, apart from Byzantine seats
- * @param beyondBudget whether more than f seats may be faulty at a time; invariants are checked all the same, and may break
- * @param deployment left out of the text where it is plain
+ * All inputs of a run. A scenario is immutable. Its text form is the replay string, which is one word for a shell and
+ * gives the same run on every machine.
  */
-public record Scenario(
-        int replicas,
-        long seed,
-        String workload,
-        OrderSettings settings,
-        ClientLoad load,
-        long healAtMicros,
-        boolean beyondBudget,
-        FaultPlan plan,
-        Deployment deployment) {
+public final class Scenario {
     public static final String VERSION = "v2";
     private static final Splitter PARTS = Splitter.on(':');
     private static final Splitter NUMBERS = Splitter.on('.');
@@ -52,7 +39,27 @@ public record Scenario(
     private static final int LOAD_COUNT = 4;
     private static final int SHORTCUT_COUNT = 3;
 
-    public Scenario {
+    private final int replicas;
+private final long seed;
+private final String workload;
+private final OrderSettings settings;
+private final ClientLoad load;
+private final long healAtMicros;
+private final boolean beyondBudget;
+private final FaultPlan plan;
+private final Deployment deployment;
+
+private Scenario(Builder builder) {
+this.replicas = builder.replicas;
+this.seed = builder.seed;
+this.workload = builder.workload;
+this.settings = builder.settings;
+this.load = builder.load;
+this.healAtMicros = builder.healAtMicros;
+this.beyondBudget = builder.beyondBudget;
+this.plan = builder.plan;
+this.deployment = builder.deployment;
+
         checkArgument(
                 replicas >= 1 && replicas <= GroupSize.MAX_REPLICAS,
                 "expected 1 to %s replicas, got %s",
@@ -80,53 +87,107 @@ public record Scenario(
                 healAtMicros);
     }
 
-    /** Of a group that is run {@link Deployment#PLAIN plainly}. */
-    public Scenario(
-            int replicas,
-            long seed,
-            String workload,
-            OrderSettings settings,
-            ClientLoad load,
-            long healAtMicros,
-            boolean beyondBudget,
-            FaultPlan plan) {
-        this(replicas, seed, workload, settings, load, healAtMicros, beyondBudget, plan, Deployment.PLAIN);
-    }
+/** A builder with four replicas, seed 0, the workload {@code counter}, the default settings and no faults. */
+public static Builder builder() {
+return new Builder();
+}
+
+/** A builder with the values of this scenario. */
+public Builder toBuilder() {
+return builder().replicas(replicas).seed(seed).workload(workload).settings(settings).load(load).healAtMicros(healAtMicros).beyondBudget(beyondBudget).plan(plan).deployment(deployment);
+}
+
+/** The number of replicas, with spare ones and standbys. */
+public int replicas() {
+return replicas;
+}
+
+/** The seed of all random choices in the run. */
+public long seed() {
+return seed;
+}
+
+/** The name of the workload. */
+public String workload() {
+return workload;
+}
+
+public OrderSettings settings() {
+return settings;
+}
+
+public ClientLoad load() {
+return load;
+}
+
+/** The virtual time at which all faults end, except Byzantine behaviour. */
+public long healAtMicros() {
+return healAtMicros;
+}
+
+/** Whether more than f replicas may be faulty at a time. The invariants are still checked, and may break. */
+public boolean beyondBudget() {
+return beyondBudget;
+}
+
+public FaultPlan plan() {
+return plan;
+}
+
+public Deployment deployment() {
+return deployment;
+}
+
+    
 
     public Scenario with(Deployment other) {
-        return new Scenario(replicas, seed, workload, settings, load, healAtMicros, beyondBudget, plan, other);
+        return toBuilder().deployment(other).build();
     }
 
     public Scenario with(FaultPlan other) {
-        return new Scenario(replicas, seed, workload, settings, load, healAtMicros, beyondBudget, other, deployment);
+        return toBuilder().plan(other).build();
     }
 
     public Scenario with(ClientLoad other) {
-        return new Scenario(replicas, seed, workload, settings, other, healAtMicros, beyondBudget, plan, deployment);
+        return toBuilder().load(other).build();
     }
 
     /** With clients who ask for something else. */
     public Scenario withWorkload(String other) {
-        return new Scenario(replicas, seed, other, settings, load, healAtMicros, beyondBudget, plan, deployment);
+        return toBuilder().workload(other).build();
     }
 
     /** With faults that end then. */
     public Scenario healingAt(long otherMicros) {
-        return new Scenario(replicas, seed, workload, settings, load, otherMicros, beyondBudget, plan, deployment);
+        return toBuilder().healAtMicros(otherMicros).build();
     }
 
     public Scenario withReplicas(int other) {
-        return new Scenario(other, seed, workload, settings, load, healAtMicros, beyondBudget, plan, deployment);
+        return toBuilder().replicas(other).build();
     }
 
     public Scenario withSeed(long other) {
-        return new Scenario(replicas, other, workload, settings, load, healAtMicros, beyondBudget, plan, deployment);
+        return toBuilder().seed(other).build();
     }
 
     /** The size of the genesis. Its f bounds the faults of the whole run. */
     public GroupSize firstSize() {
         return new GroupSize(replicas - deployment.spareReplicas() - deployment.standbys());
     }
+
+@Override
+public boolean equals(@Nullable Object other) {
+return other instanceof Scenario that && values().equals(that.values());
+}
+
+@Override
+public int hashCode() {
+return values().hashCode();
+}
+
+private List<Object> values() {
+return List.of(replicas, seed, workload, settings, load, healAtMicros, beyondBudget, plan, deployment);
+}
 
     /** The replay string. */
     @Override
@@ -230,16 +291,7 @@ public record Scenario(
         String budget = conditions.get(0);
         checkArgument(
                 budget.equals(WITHIN) || budget.equals(BEYOND), "expected 'within' or 'beyond', got '%s'", budget);
-        return new Scenario(
-                number(parts.get(1), "replicas"),
-                longNumber(parts.get(2), "a seed"),
-                parts.get(3),
-                settings(parts.get(4)),
-                load(parts.get(5)),
-                longNumber(parts.get(6), "when faults end"),
-                budget.equals(BEYOND),
-                FaultPlan.parse(parts.get(8)),
-                deployment(conditions.subList(1, conditions.size())));
+        return builder().replicas(number(parts.get(1), "replicas")).seed(longNumber(parts.get(2), "a seed")).workload(parts.get(3)).settings(settings(parts.get(4))).load(load(parts.get(5))).healAtMicros(longNumber(parts.get(6), "when faults end")).beyondBudget(budget.equals(BEYOND)).plan(FaultPlan.parse(parts.get(8))).deployment(deployment(conditions.subList(1, conditions.size()))).build();
     }
 
     private static Deployment deployment(List<String> words) {
@@ -339,6 +391,75 @@ public record Scenario(
             throw new IllegalArgumentException("expected " + what + ", got '" + text + "'", e);
         }
     }
+
+/** Collects the values of a scenario. Each method sets the value that the accessor of the same name returns. */
+public static final class Builder {
+private int replicas = 4;
+private long seed;
+private String workload = "counter";
+private OrderSettings settings = OrderSettings.DEFAULT;
+private ClientLoad load = new ClientLoad(4, 25, 8, 0);
+private long healAtMicros;
+private boolean beyondBudget;
+private FaultPlan plan = FaultPlan.EMPTY;
+private Deployment deployment = Deployment.PLAIN;
+
+private Builder() {}
+
+public Builder replicas(int replicas) {
+this.replicas = replicas;
+return this;
+}
+
+public Builder seed(long seed) {
+this.seed = seed;
+return this;
+}
+
+public Builder workload(String workload) {
+this.workload = workload;
+return this;
+}
+
+public Builder settings(OrderSettings settings) {
+this.settings = settings;
+return this;
+}
+
+public Builder load(ClientLoad load) {
+this.load = load;
+return this;
+}
+
+public Builder healAtMicros(long healAtMicros) {
+this.healAtMicros = healAtMicros;
+return this;
+}
+
+public Builder beyondBudget(boolean beyondBudget) {
+this.beyondBudget = beyondBudget;
+return this;
+}
+
+public Builder plan(FaultPlan plan) {
+this.plan = plan;
+return this;
+}
+
+public Builder deployment(Deployment deployment) {
+this.deployment = deployment;
+return this;
+}
+
+/**
+ * Returns the scenario.
+ *
+ * @throws IllegalArgumentException if a value is out of range, or the deployment leaves the group no voter
+ */
+public Scenario build() {
+return new Scenario(this);
+}
+}
 
     /** The format versions that replicas run (docs/formats.md). */
     public enum Formats {

@@ -43,6 +43,11 @@ import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Read;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.ServiceExceptions;
@@ -145,7 +150,19 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     @Override
-    public void executed(Executed event) {
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof Answered answered) {
+onAnswered(answered);
+} else if (event instanceof Read read) {
+onRead(read);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onExecuted(Executed event) {
         if (host == null) {
             host = newHost(event.host().rules());
             firstState = host.snapshot();
@@ -284,20 +301,18 @@ final class ServiceOracle implements Check, ServiceView {
                 answer.isPresent() ? "I6" : "I1", atMicros, event.replicaId(), event.sequence(), what, details));
     }
 
-    @Override
-    public void answered(Answered event) {
+    private void onAnswered(Answered event) {
         long sequence = sequences.getOrDefault(event.operation(event.replies().size() - 1), 0L);
         acknowledged.put(
                 event.atMicros(), Math.max(sequence, acknowledged.lastEntry().getValue()));
     }
 
     /** A read must have the oracle's answer after some batch, from the last one that was acknowledged when it began. */
-    @Override
-    public void read(Read event) {
+    private void onRead(Read event) {
         if (host == null || hasFailed || !pending.isEmpty()) {
             return;
         }
-        atMicros = event.answeredMicros();
+        atMicros = event.atMicros();
         RequestedOperation query = event.operation();
         long oldest = acknowledged.lowerEntry(event.askedMicros()).getValue();
         if (orderedAnswers.getOrDefault(new OrderedAnswer(query, event.reply()), -1L) >= oldest) {
@@ -318,8 +333,7 @@ final class ServiceOracle implements Check, ServiceView {
         fail(new Violation("I6", atMicros, event.node(), host().sequence(), what, List.of(ADVICE)));
     }
 
-    @Override
-    public void ended(Ending event) {
+    private void onRunEnded(RunEnded event) {
         if (host == null || hasFailed || !event.unanswered().isEmpty() || !host().hasServices()) {
             return;
         }

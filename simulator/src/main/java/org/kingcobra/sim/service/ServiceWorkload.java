@@ -26,6 +26,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.SimEvent.Read;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
@@ -170,15 +171,14 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
         @Override
         public List<Check> invariants(Violations findings, Model.Order order) {
             int replicas = setting.genesis().replicas().size();
-            Check readAnswers = new Check() {
-                @Override
-                public void read(Read event) {
-                    Optional.ofNullable(draws.get(event.node() - replicas))
+            Check readAnswers = event -> {
+if (event instanceof Read read) {
+Optional.ofNullable(draws.get(read.node() - replicas))
                             .ifPresent(draw -> test.text()
-                                    .value(event.operation(), event.reply())
+                                    .value(read.operation(), read.reply())
                                     .ifPresent(draw::remember));
-                }
-            };
+}
+};
             return List.of(oracle.reportingTo(findings), readAnswers);
         }
     }

@@ -17,6 +17,7 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.StateComparison.Bytes;
@@ -136,16 +137,15 @@ public record StateMachineWorkload(
 
         /** Hears when something happens, and says what was broken until then. */
         Check reportingTo(Violations findings) {
-            return new Check() {
-                @Override
-                public void executed(Executed event) {
-                    for (Broken one : broken) {
+            return event -> {
+if (event instanceof Executed executed) {
+for (Broken one : broken) {
                         findings.add(new Violation(
-                                one.invariant(), event.atMicros(), Violation.NOWHERE, event.sequence(), one.what()));
+                                one.invariant(), executed.atMicros(), Violation.NOWHERE, executed.sequence(), one.what()));
                     }
                     broken.clear();
-                }
-            };
+}
+};
         }
     }
 }

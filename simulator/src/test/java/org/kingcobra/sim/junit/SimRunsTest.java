@@ -265,7 +265,7 @@ class SimRunsTest {
                 .noFaults();
         String message = String.valueOf(
                 assertThrows(AssertionError.class, () -> runs(sim, 1).run()).getMessage());
-        assertTrue(message.contains("violates I21, that what the test itself says holds"), message);
+        assertTrue(message.contains("violates I21 test-invariant: the test's own invariants hold"), message);
         assertTrue(message.contains("5 or more"), message);
     }
 

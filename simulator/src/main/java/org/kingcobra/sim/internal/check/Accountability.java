@@ -22,9 +22,13 @@ import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Ending;
-import org.kingcobra.sim.check.Check.Told;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.ReplyReceived;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Suspected;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
@@ -46,7 +50,20 @@ final class Accountability {
         }
 
         @Override
-        public void reported(long atMicros, int replicaId, Evidence evidence) {
+public void on(SimEvent event) {
+if (event instanceof Reported reported) {
+onReported(reported);
+} else if (event instanceof Blamed blamed) {
+onBlamed(blamed);
+} else if (event instanceof Suspected suspected) {
+onSuspected(suspected);
+}
+}
+
+private void onReported(Reported event) {
+long atMicros = event.atMicros();
+int replicaId = event.replicaId();
+Evidence evidence = event.evidence();
             if (facts.isAccountable(evidence.accused())) {
                 add(atMicros, replicaId, evidence, "there is evidence against an honest one");
             }
@@ -66,28 +83,27 @@ final class Accountability {
         }
 
         /** A service that is not deterministic makes honest replicas contradict each other: that is I1's to tell. */
-        @Override
-        public void blamed(long atMicros, int node, ReplicaFault fault) {
+        private void onBlamed(Blamed event) {
+ReplicaFault fault = event.fault();
             if (fault.isProof() && facts.isAccountable(fault.replica()) && !findings.has("I1")) {
                 findings.add(new Violation(
                         "I10",
-                        atMicros,
-                        node,
+                        event.atMicros(),
+                        event.node(),
                         0,
                         "a client holds proof against replica " + fault.replica() + ", which is honest"));
             }
         }
 
         /** No proof, and wrong all the same. */
-        @Override
-        public void suspected(long atMicros, int replicaId, int suspect, String why) {
-            if (facts.isAccountable(suspect)) {
+        private void onSuspected(Suspected event) {
+            if (facts.isAccountable(event.suspect())) {
                 findings.add(new Violation(
                         "I10",
-                        atMicros,
-                        replicaId,
+                        event.atMicros(),
+                        event.replicaId(),
                         0,
-                        "replica " + replicaId + " suspects replica " + suspect + ", which is honest: " + why));
+                        "replica " + event.replicaId() + " suspects replica " + event.suspect() + ", which is honest: " + event.reason()));
             }
         }
 
@@ -153,7 +169,19 @@ final class Accountability {
         }
 
         @Override
-        public void told(Told event) {
+public void on(SimEvent event) {
+if (event instanceof ReplyReceived received) {
+onReplyReceived(received);
+} else if (event instanceof Answered answered) {
+onAnswered(answered);
+} else if (event instanceof Blamed blamedEvent) {
+onBlamed(blamedEvent);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onReplyReceived(ReplyReceived event) {
             try {
                 Attestation attestation = Attestation.parseFrom(event.reply().getAttestation());
                 Question question = new Question(event.node(), event.first());
@@ -166,8 +194,7 @@ final class Accountability {
             }
         }
 
-        @Override
-        public void answered(Answered event) {
+        private void onAnswered(Answered event) {
             Question question = new Question(event.node(), event.first());
             Answers answers = questions.computeIfAbsent(
                     question, any -> new Answers(facts.seats().configurationOf(event.node())));
@@ -213,15 +240,14 @@ final class Accountability {
             }
         }
 
-        @Override
-        public void blamed(long atMicros, int node, ReplicaFault fault) {
+        private void onBlamed(Blamed event) {
+ReplicaFault fault = event.fault();
             if (fault.isProof()) {
-                blamed.add(new Owed(new Question(node, fault.operation().orElseThrow()), fault.replica()));
+                blamed.add(new Owed(new Question(event.node(), fault.operation().orElseThrow()), fault.replica()));
             }
         }
 
-        @Override
-        public void ended(Ending event) {
+        private void onRunEnded(RunEnded event) {
             owed.forEach((debt, violation) -> {
                 if (!blamed.contains(debt)) {
                     findings.add(violation);

@@ -8,7 +8,9 @@ import java.util.TreeSet;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.ClockSent;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -42,12 +44,17 @@ final class AgreedClock implements Check {
     }
 
     @Override
-    public void toldClock(long atMicros, int replicaId, long readingMicros) {
-        highestHonestMicros = Math.max(highestHonestMicros, readingMicros);
-    }
+public void on(SimEvent event) {
+if (event instanceof ClockSent sent) {
+        highestHonestMicros = Math.max(highestHonestMicros, sent.readingMicros());
+    } else if (event instanceof Executed executed) {
+onExecuted(executed);
+}
+}
 
-    @Override
-    public void executed(Executed event) {
+
+
+    private void onExecuted(Executed event) {
         configurations.putIfAbsent(
                 event.host().membership().configuredAt(), event.host().configuration());
         long agreed = event.host().agreedTimeMicros();

@@ -16,7 +16,15 @@ import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Diverged;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.ReplicaState;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.StateHashed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.StateComparison.Bytes;
@@ -27,7 +35,7 @@ final class Agreement implements Check {
 
     private final History history;
     private final Violations findings;
-    private final TreeMap<Long, Summarised> states = new TreeMap<>();
+    private final TreeMap<Long, StateHashed> states = new TreeMap<>();
 
     Agreement(History history, Violations findings) {
         this.history = history;
@@ -35,16 +43,27 @@ final class Agreement implements Check {
     }
 
     @Override
-    public void executed(Executed event) {
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof StateHashed hashed) {
+onStateHashed(hashed);
+} else if (event instanceof Restored restored) {
+        compare(restored.atMicros(), restored.replicaId(), restored.sequence(), restored.chainHead());
+    } else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onExecuted(Executed event) {
         Optional<Executed> first = history.add(event);
         first.filter(one -> !one.chainHead().equals(event.chainHead()))
                 .ifPresent(one ->
                         add(event.atMicros(), event.replicaId(), event.sequence(), Divergence.between(one, event)));
     }
 
-    @Override
-    public void summarised(Summarised event) {
-        Summarised first = states.putIfAbsent(event.sequence(), event);
+    private void onStateHashed(StateHashed event) {
+        StateHashed first = states.putIfAbsent(event.sequence(), event);
         if (first != null && !first.state().equals(event.state())) {
             add(
                     event.atMicros(),
@@ -56,14 +75,10 @@ final class Agreement implements Check {
         }
     }
 
-    @Override
-    public void restored(Restored event) {
-        compare(event.atMicros(), event.replicaId(), event.sequence(), event.chainHead());
-    }
+    
 
-    @Override
-    public void ended(Ending event) {
-        for (Standing standing : event.replicas()) {
+    private void onRunEnded(RunEnded event) {
+        for (ReplicaState standing : event.replicas()) {
             if (standing.host().isPresent()) {
                 BatchExecutor host = standing.host().get();
                 compare(event.atMicros(), standing.replicaId(), host.sequence(), host.chainHead());
@@ -73,11 +88,11 @@ final class Agreement implements Check {
     }
 
     /** Also what no reply and no checkpoint has told of. */
-    private void compareStates(Ending event) {
-        TreeMap<Long, Standing> first = new TreeMap<>();
-        for (Standing standing : event.replicas()) {
+    private void compareStates(RunEnded event) {
+        TreeMap<Long, ReplicaState> first = new TreeMap<>();
+        for (ReplicaState standing : event.replicas()) {
             standing.host().ifPresent(host -> {
-                Standing other = first.putIfAbsent(host.sequence(), standing);
+                ReplicaState other = first.putIfAbsent(host.sequence(), standing);
                 if (other != null) {
                     compare(event.atMicros(), standing, host, other);
                 }
@@ -85,7 +100,7 @@ final class Agreement implements Check {
         }
     }
 
-    private void compare(long atMicros, Standing standing, BatchExecutor host, Standing first) {
+    private void compare(long atMicros, ReplicaState standing, BatchExecutor host, ReplicaState first) {
         BatchExecutor other = first.host().orElseThrow();
         MapDifference<String, Digest> roots = Maps.difference(other.stateRoots(), host.stateRoots());
         StateImage state = host.snapshot();
@@ -222,36 +237,47 @@ final class Agreement implements Check {
         }
 
         @Override
-        public void diverged(long atMicros, int replicaId, long sequence) {
-            divergedAt.put(replicaId, sequence);
+public void on(SimEvent event) {
+if (event instanceof Diverged diverged) {
+onDiverged(diverged);
+} else if (event instanceof Restored restored) {
+onRestored(restored);
+} else if (event instanceof CheckpointStable stable) {
+onCheckpointStable(stable);
+} else if (event instanceof Crashed crashed) {
+onCrashed(crashed);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onDiverged(Diverged event) {
+int replicaId = event.replicaId();
+            divergedAt.put(replicaId, event.sequence());
             findings.add(new Violation(
                     "I1",
-                    atMicros,
+                    event.atMicros(),
                     replicaId,
-                    sequence,
+                    event.sequence(),
                     "replica " + replicaId + " has diverged from a quorum, and has noticed"));
         }
 
-        @Override
-        public void restored(Restored event) {
+        private void onRestored(Restored event) {
             divergedAt.computeIfPresent(
                     event.replicaId(), (replicaId, sequence) -> event.sequence() >= sequence ? null : sequence);
         }
 
         /** Where its own state is that of a later checkpoint it has come right by itself. */
-        @Override
-        public void stabilised(long atMicros, int replicaId, long sequence) {
-            divergedAt.computeIfPresent(replicaId, (unused, diverged) -> sequence > diverged ? null : diverged);
+        private void onCheckpointStable(CheckpointStable event) {
+            divergedAt.computeIfPresent(event.replicaId(), (unused, diverged) -> event.sequence() > diverged ? null : diverged);
         }
 
         /** It begins again with what its disk holds, and notices again if that is wrong. */
-        @Override
-        public void crashed(long atMicros, int replicaId) {
-            divergedAt.remove(replicaId);
+        private void onCrashed(Crashed event) {
+            divergedAt.remove(event.replicaId());
         }
 
-        @Override
-        public void ended(Ending event) {
+        private void onRunEnded(RunEnded event) {
             divergedAt.forEach((replicaId, sequence) -> {
                 if (facts.isCorrect(replicaId)) {
                     findings.add(new Violation(

@@ -1,35 +1,23 @@
 package org.kingcobra.sim.internal.check;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.ImmutableList;
-import com.google.protobuf.ByteString;
-import java.lang.reflect.Method;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
-import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.message.Evidence;
-import org.kingcobra.bft.internal.message.Incarnation;
-import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Ending;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Judged;
-import org.kingcobra.sim.check.Check.Read;
-import org.kingcobra.sim.check.Check.Restored;
-import org.kingcobra.sim.check.Check.Signed;
-import org.kingcobra.sim.check.Check.Standing;
-import org.kingcobra.sim.check.Check.Summarised;
-import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Diverged;
+import org.kingcobra.sim.check.SimEvent.LinkClosed;
+import org.kingcobra.sim.check.SimEvent.ReplicaState;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.RequestArrived;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.check.SimEvent.Suspected;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.Accountability.Accuracy;
@@ -45,27 +33,12 @@ import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
  * All invariants of a run, told of everything that happens. What faulty replicas say about themselves is not passed on: nothing is promised
  * of them.
  */
-public final class Checks implements Check {
-    private static final List<String> EVENTS =
-            Stream.of(Check.class.getMethods()).map(Method::getName).toList();
-    private static final ClassValue<List<String>> OVERRIDDEN = new ClassValue<>() {
-        @Override
-        protected List<String> computeValue(Class<?> type) {
-            return Stream.of(type.getMethods())
-                    .filter(method -> method.getDeclaringClass() != Check.class)
-                    .map(Method::getName)
-                    .filter(EVENTS::contains)
-                    .distinct()
-                    .toList();
-        }
-    };
-
+public final class Checks implements Observer {
     private final RunContext facts;
     private final Violations findings = new Violations();
     private final SignedEnvelopes asked = new SignedEnvelopes();
 
-    /** For each event, the invariants that override its method: most ignore most events. Never iterated. */
-    private final Map<String, List<Check>> listeners = new HashMap<>();
+    private final List<Check> invariants;
 
     /**
      * @param tags of the services that are mounted
@@ -80,7 +53,7 @@ public final class Checks implements Check {
                 history,
                 new Reexecution.Services(tags, facts.rules(), model, facts.signedByReplicas(), clock),
                 findings);
-        List<Check> invariants = ImmutableList.<Check>builder()
+        this.invariants = ImmutableList.<Check>builder()
                 .add(new Agreement(history, findings)) // first: it writes the history
                 .add(clock) // it must know what was told before that is executed
                 .add(reexecution)
@@ -101,12 +74,7 @@ public final class Checks implements Check {
                 .add(new LeaderTimeoutCheck(facts, findings))
                 .addAll(further.apply(findings, reexecution))
                 .build();
-        EVENTS.forEach(event -> listeners.put(event, new ArrayList<>()));
-        for (Check invariant : invariants) {
-            OVERRIDDEN
-                    .get(invariant.getClass())
-                    .forEach(event -> listeners(event).add(invariant));
-        }
+        
     }
 
     /** In the order in which they were found. */
@@ -114,178 +82,40 @@ public final class Checks implements Check {
         return findings.list();
     }
 
-    private List<Check> listeners(String event) {
-        return requireNonNull(listeners.get(event), event);
-    }
 
-    /** Also of an amnesiac replica. */
-    private List<Check> ifHonest(int replicaId, String event) {
-        return facts.isHonest(replicaId) ? listeners(event) : List.of();
-    }
 
-    private List<Check> ifCorrect(int replicaId, String event) {
-        return facts.isCorrect(replicaId) ? listeners(event) : List.of();
-    }
+    
+
+
+
 
     @Override
-    public void signed(Signed event) {
-        asked.add(event);
-        for (Check invariant : listeners("signed")) {
-            invariant.signed(event);
+    public void on(SimEvent event) {
+        if (event instanceof Signed signed) {
+            asked.add(signed);
+        }
+        if (event instanceof RunEnded ended) {
+            List<ReplicaState> correct = ended.replicas().stream()
+                    .filter(replica -> facts.isCorrect(replica.replicaId()))
+                    .toList();
+            check(new RunEnded(ended.atMicros(), correct, ended.unanswered()));
+        } else if (!(event instanceof SimEvent.AtReplica local) || isJudged(local)) {
+            check(event);
         }
     }
 
-    /** Of faulty replicas, too, as far as they keep to the protocol: others' votes may rest on theirs. */
-    @Override
-    public void said(long atMicros, int replicaId, Message message) {
-        for (Check invariant : listeners("said")) {
-            invariant.said(atMicros, replicaId, message);
+    /** Whether the replica is sound enough for this event to count. An amnesiac replica is honest, but not correct. */
+    private boolean isJudged(SimEvent.AtReplica event) {
+        if (event instanceof Suspected || event instanceof Diverged) {
+            return facts.isCorrect(event.replicaId());
         }
+        boolean countsAnywhere = event instanceof RequestArrived || event instanceof LinkClosed || event instanceof Started || event instanceof Reported;
+        return countsAnywhere || facts.isHonest(event.replicaId());
     }
 
-    @Override
-    public void arrived(int replicaId, ByteString envelope) {
-        for (Check invariant : listeners("arrived")) {
-            invariant.arrived(replicaId, envelope);
-        }
-    }
-
-    @Override
-    public void unlinked(int replicaId, int peer) {
-        for (Check invariant : listeners("unlinked")) {
-            invariant.unlinked(replicaId, peer);
-        }
-    }
-
-    @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
-        for (Check invariant : listeners("began")) {
-            invariant.began(atMicros, replicaId, incarnation);
-        }
-    }
-
-    @Override
-    public void executed(Executed event) {
-        for (Check invariant : ifHonest(event.replicaId(), "executed")) {
-            invariant.executed(event);
-        }
-    }
-
-    @Override
-    public void judged(Judged event) {
-        for (Check invariant : ifHonest(event.replicaId(), "judged")) {
-            invariant.judged(event);
-        }
-    }
-
-    @Override
-    public void summarised(Summarised event) {
-        for (Check invariant : ifHonest(event.replicaId(), "summarised")) {
-            invariant.summarised(event);
-        }
-    }
-
-    @Override
-    public void restored(Restored event) {
-        for (Check invariant : ifHonest(event.replicaId(), "restored")) {
-            invariant.restored(event);
-        }
-    }
-
-    @Override
-    public void stabilised(long atMicros, int replicaId, long sequence) {
-        for (Check invariant : ifHonest(replicaId, "stabilised")) {
-            invariant.stabilised(atMicros, replicaId, sequence);
-        }
-    }
-
-    @Override
-    public void crashed(long atMicros, int replicaId) {
-        for (Check invariant : ifHonest(replicaId, "crashed")) {
-            invariant.crashed(atMicros, replicaId);
-        }
-    }
-
-    @Override
-    public void answered(Answered event) {
-        for (Check invariant : listeners("answered")) {
-            invariant.answered(event);
-        }
-    }
-
-    @Override
-    public void told(Told event) {
-        for (Check invariant : listeners("told")) {
-            invariant.told(event);
-        }
-    }
-
-    @Override
-    public void read(Read event) {
-        for (Check invariant : listeners("read")) {
-            invariant.read(event);
-        }
-    }
-
-    @Override
-    public void blamed(long atMicros, int node, ReplicaFault fault) {
-        for (Check invariant : listeners("blamed")) {
-            invariant.blamed(atMicros, node, fault);
-        }
-    }
-
-    @Override
-    public void toldClock(long atMicros, int replicaId, long readingMicros) {
-        for (Check invariant : ifHonest(replicaId, "toldClock")) {
-            invariant.toldClock(atMicros, replicaId, readingMicros);
-        }
-    }
-
-    @Override
-    public void reported(long atMicros, int replicaId, Evidence evidence) {
-        for (Check invariant : listeners("reported")) {
-            invariant.reported(atMicros, replicaId, evidence);
-        }
-    }
-
-    @Override
-    public void suspected(long atMicros, int replicaId, int suspect, String why) {
-        for (Check invariant : ifCorrect(replicaId, "suspected")) {
-            invariant.suspected(atMicros, replicaId, suspect, why);
-        }
-    }
-
-    @Override
-    public void diverged(long atMicros, int replicaId, long sequence) {
-        for (Check invariant : ifCorrect(replicaId, "diverged")) {
-            invariant.diverged(atMicros, replicaId, sequence);
-        }
-    }
-
-    @Override
-    public void heard(long atMicros, int replicaId, Message message) {
-        if (facts.isHonest(replicaId)) {
-            for (Check invariant : listeners("heard")) {
-                invariant.heard(atMicros, replicaId, message);
-            }
-        }
-    }
-
-    @Override
-    public void held(long atMicros, int replicaId, ResourceUsage usage) {
-        for (Check invariant : ifHonest(replicaId, "held")) {
-            invariant.held(atMicros, replicaId, usage);
-        }
-    }
-
-    @Override
-    public void ended(Ending event) {
-        List<Standing> correct = event.replicas().stream()
-                .filter(standing -> facts.isCorrect(standing.replicaId()))
-                .toList();
-        Ending ofCorrect = new Ending(event.atMicros(), correct, event.unanswered());
-        for (Check invariant : listeners("ended")) {
-            invariant.ended(ofCorrect);
+    private void check(SimEvent event) {
+        for (Check invariant : invariants) {
+            invariant.on(event);
         }
     }
 }

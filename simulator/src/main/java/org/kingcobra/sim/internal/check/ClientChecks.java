@@ -9,6 +9,11 @@ import java.util.Optional;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.ReplicaState;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -25,16 +30,18 @@ final class ClientChecks {
         }
 
         @Override
-        public void ended(Ending event) {
-            event.unanswered()
+public void on(SimEvent event) {
+if (event instanceof RunEnded ended) {
+ended.unanswered()
                     .forEach(waiting -> findings.add(new Violation(
                             "I9",
-                            event.atMicros(),
+                            ended.atMicros(),
                             waiting.node(),
                             0,
                             "operation " + waiting.operation() + " has waited since " + waiting.sinceMicros()
                                     + " us and everything is healed")));
-        }
+}
+}
     }
 
     /** I8: what a client was told of is, in the end, in the state of every correct replica that runs, whatever crashed. */
@@ -51,12 +58,17 @@ final class ClientChecks {
         }
 
         @Override
-        public void answered(Answered event) {
-            answers.add(event);
-        }
+public void on(SimEvent event) {
+if (event instanceof Answered answered) {
+            answers.add(answered);
+        } else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
 
-        @Override
-        public void ended(Ending event) {
+
+
+        private void onRunEnded(RunEnded event) {
             long last = 0;
             for (Answered answer : answers) {
 
@@ -65,7 +77,7 @@ final class ClientChecks {
                         .taken(answer.operation(answer.replies().size() - 1));
                 last = Math.max(last, taken.map(ModelClientTable.Taken::sequence).orElse(0L));
             }
-            for (Standing standing : event.replicas()) {
+            for (ReplicaState standing : event.replicas()) {
                 long executed = standing.host().map(host -> host.sequence()).orElse(Long.MAX_VALUE);
                 if (facts.isCorrect(standing.replicaId()) && executed < last) {
                     findings.add(new Violation(
@@ -98,20 +110,26 @@ final class ClientChecks {
         }
 
         @Override
-        public void signed(Signed event) {
+public void on(SimEvent event) {
+if (event instanceof Signed signed) {
+onSigned(signed);
+} else if (event instanceof Answered answered) {
+            answers.add(answered);
+        } else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onSigned(Signed event) {
 
             for (int i = 0; i < event.envelope().operations().size() && event.honest(); i++) {
                 askedMicros.putIfAbsent(event.envelope().operationId(i), event.atMicros());
             }
         }
 
-        @Override
-        public void answered(Answered event) {
-            answers.add(event);
-        }
+        
 
-        @Override
-        public void ended(Ending event) {
+        private void onRunEnded(RunEnded event) {
             List<Ended> byEnd = new ArrayList<>();
             answers.forEach(answer -> addOperations(answer, byEnd));
             byEnd.sort(Comparator.comparingLong(Ended::endedMicros));
@@ -173,7 +191,15 @@ final class ClientChecks {
         }
 
         @Override
-        public void answered(Answered event) {
+public void on(SimEvent event) {
+if (event instanceof Answered answered) {
+onAnswered(answered);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onAnswered(Answered event) {
             if (!isKnown(event)) {
                 unknown.add(event); // perhaps its batch is known and one before it is not
             }
@@ -193,8 +219,7 @@ final class ClientChecks {
             return true;
         }
 
-        @Override
-        public void ended(Ending event) {
+        private void onRunEnded(RunEnded event) {
             unknown.stream()
                     .filter(answer -> reexecution.isOn() && !isKnown(answer))
                     .forEach(answer -> add(answer, 0, 0, "was told of a result, and no correct replica executed it"));

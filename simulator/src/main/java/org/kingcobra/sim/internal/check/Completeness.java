@@ -12,18 +12,24 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Evidence;
-import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Ending;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Restored;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.ReceivedFromFaulty;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I11: a replica that signs two WRITEs, ACCEPTs or PROPOSEs of one slot, or a PROPOSE of an envelope that nobody signed, is reported by each
@@ -67,36 +73,43 @@ final class Completeness implements Check {
     }
 
     @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+public void on(SimEvent event) {
+if (event instanceof Started started) {
+onStarted(started);
+} else if (event instanceof Crashed crashed) {
+        seats.set(crashed.replicaId(), new Ears());
+    } else if (event instanceof Executed executed) {
+        ears(executed.replicaId()).executed = executed.sequence();
+    } else if (event instanceof Restored restored) {
+        ears(restored.replicaId()).executed = restored.sequence();
+    } else if (event instanceof CheckpointStable stable) {
+        ears(stable.replicaId()).stable = stable.sequence();
+    } else if (event instanceof ReceivedFromFaulty received && received.message() instanceof SimMessage.Ordering ordering) {
+onReceivedFromFaulty(received.atMicros(), received.replicaId(), ordering.message());
+} else if (event instanceof Reported reported) {
+        ears(reported.replicaId()).reported.add(reported.evidence().accused());
+    } else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onStarted(Started event) {
         Ears ears = new Ears();
         ears.stable =
-                incarnation.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
+                event.incarnation().stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
         ears.executed = ears.stable;
-        seats.set(replicaId, ears);
+        seats.set(event.replicaId(), ears);
     }
 
-    @Override
-    public void crashed(long atMicros, int replicaId) {
-        seats.set(replicaId, new Ears());
-    }
+    
 
-    @Override
-    public void executed(Executed event) {
-        ears(event.replicaId()).executed = event.sequence();
-    }
+    
 
-    @Override
-    public void restored(Restored event) {
-        ears(event.replicaId()).executed = event.sequence();
-    }
+    
 
-    @Override
-    public void stabilised(long atMicros, int replicaId, long sequence) {
-        ears(replicaId).stable = sequence;
-    }
+    
 
-    @Override
-    public void heard(long atMicros, int replicaId, Message message) {
+    private void onReceivedFromFaulty(long atMicros, int replicaId, Message message) {
         if (message instanceof Message.VoteMessage cast) {
             heard(atMicros, replicaId, cast.vote());
         } else if (message instanceof Message.Propose propose && isLeaders(propose)) {
@@ -206,13 +219,9 @@ final class Completeness implements Check {
                                 "replica " + replicaId + " " + why + " and has not reported it"));
     }
 
-    @Override
-    public void reported(long atMicros, int replicaId, Evidence evidence) {
-        ears(replicaId).reported.add(evidence.accused());
-    }
+    
 
-    @Override
-    public void ended(Ending event) {
+    private void onRunEnded(RunEnded event) {
         seats.forEach(ears -> ears.owed.forEach((accused, violation) -> {
             if (!ears.reported.contains(accused) && violation.atMicros() <= event.atMicros() - TOLD_WITHIN_MICROS) {
                 findings.add(violation);

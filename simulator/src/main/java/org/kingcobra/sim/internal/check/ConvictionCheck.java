@@ -8,14 +8,20 @@ import java.util.TreeSet;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.ReplyReceived;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I24: the replicated record convicts no honest replica (docs/PROTOCOL.md, rules 20 and 21). Only convicted voters are skipped
@@ -32,7 +38,7 @@ final class ConvictionCheck implements Check {
     private final TreeMap<String, Violation> found = new TreeMap<>();
 
     /** The latest reply of an honest replica that no host has judged yet. */
-    private Optional<Told> unjudged = Optional.empty();
+    private Optional<ReplyReceived> unjudged = Optional.empty();
 
     private long checked;
 
@@ -42,14 +48,27 @@ final class ConvictionCheck implements Check {
     }
 
     @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
-        if (!facts.isAccountable(replicaId)) {
-            deceived.add(replicaId);
+public void on(SimEvent event) {
+if (event instanceof Started started) {
+onStarted(started);
+} else if (event instanceof ReplyReceived received) {
+onReplyReceived(received);
+} else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+onSent(sent.atMicros(), sent.from(), ordering.message());
+} else if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onStarted(Started event) {
+        if (!facts.isAccountable(event.replicaId())) {
+            deceived.add(event.replicaId());
         }
     }
 
-    @Override
-    public void told(Told event) {
+    private void onReplyReceived(ReplyReceived event) {
         if (isBlameless(event.replica())) {
             unjudged = Optional.of(event);
         }
@@ -60,8 +79,7 @@ final class ConvictionCheck implements Check {
     }
 
     /** The leaders of honest replicas must follow the membership's list of skipped voters. */
-    @Override
-    public void said(long atMicros, int replicaId, Message message) {
+    private void onSent(long atMicros, int replicaId, Message message) {
         Optional<Vote> proposal = message instanceof Message.Propose whole
                 ? Optional.of(whole.vote())
                 : message instanceof Message.ProposeDigests digests ? Optional.of(digests.vote()) : Optional.empty();
@@ -79,8 +97,7 @@ final class ConvictionCheck implements Check {
     }
 
     /** I1 compares the replicas' states, so each batch is checked at the first replica that executes it. */
-    @Override
-    public void executed(Executed event) {
+    private void onExecuted(Executed event) {
         if (event.sequence() <= checked) {
             return;
         }
@@ -136,8 +153,7 @@ final class ConvictionCheck implements Check {
     }
 
     /** A service that is not deterministic convicts honest replicas, and I1 reports that cause. */
-    @Override
-    public void ended(Ending event) {
+    private void onRunEnded(RunEnded event) {
         if (!findings.has("I1")) {
             found.values().forEach(findings::add);
         }

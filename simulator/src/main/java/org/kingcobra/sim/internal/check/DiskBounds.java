@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.VoteRing;
-import org.kingcobra.bft.internal.message.Incarnation;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.kernel.SimDisk;
@@ -103,24 +106,30 @@ final class DiskBounds implements Check {
     }
 
     @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
-        seats.get(replicaId).start(atMicros);
-    }
+public void on(SimEvent event) {
+if (event instanceof Started started) {
+        seats.get(started.replicaId()).start(started.atMicros());
+    } else if (event instanceof Crashed crashed) {
+        seats.get(crashed.replicaId()).startOver();
+    } else if (event instanceof CheckpointStable stable) {
+onCheckpointStable(stable);
+} else if (event instanceof UsageSampled sampled) {
+onUsageSampled(sampled);
+}
+}
 
-    @Override
-    public void crashed(long atMicros, int replicaId) {
-        seats.get(replicaId).startOver();
-    }
 
-    @Override
-    public void stabilised(long atMicros, int replicaId, long sequence) {
-        Seat here = seats.get(replicaId);
-        SimDisk disk = facts.seats().disk(replicaId);
+
+    
+
+    private void onCheckpointStable(CheckpointStable event) {
+        Seat here = seats.get(event.replicaId());
+        SimDisk disk = facts.seats().disk(event.replicaId());
         settle(here, disk);
-        here.stable = Math.max(here.stable, sequence);
+        here.stable = Math.max(here.stable, event.sequence());
         here.unsettled.replaceAll(before -> before.overdue(disk));
         if (disk.takesWrites() && here.unsettled.isEmpty()) {
-            here.unsettled.add(new Stable(atMicros, sequence, disk.syncsAsked(), false));
+            here.unsettled.add(new Stable(event.atMicros(), event.sequence(), disk.syncsAsked(), false));
         }
     }
 
@@ -135,8 +144,9 @@ final class DiskBounds implements Check {
         }
     }
 
-    @Override
-    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+    private void onUsageSampled(UsageSampled event) {
+long atMicros = event.atMicros();
+int replicaId = event.replicaId();
         Seat here = seats.get(replicaId);
         SimDisk disk = facts.seats().disk(replicaId);
         settle(here, disk);

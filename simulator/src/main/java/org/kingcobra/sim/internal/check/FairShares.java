@@ -13,6 +13,9 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -55,7 +58,15 @@ public final class FairShares implements Check {
     }
 
     @Override
-    public void signed(Signed event) {
+public void on(SimEvent event) {
+if (event instanceof Signed signed) {
+onSigned(signed);
+} else if (event instanceof Executed executed) {
+onExecuted(executed);
+}
+}
+
+private void onSigned(Signed event) {
         if (event.atMicros() >= calm.untilMicros()) {
             return;
         }
@@ -71,8 +82,7 @@ public final class FairShares implements Check {
     }
 
     /** The first replica that executes a batch speaks for the group. */
-    @Override
-    public void executed(Executed event) {
+    private void onExecuted(Executed event) {
         if (event.atMicros() >= calm.untilMicros() || event.sequence() <= sequence) {
             return;
         }

@@ -3,8 +3,12 @@ package org.kingcobra.sim.internal.check;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** I25: with timely links and no faulty replica, no leader is replaced before its term ends, whatever the clients send. */
 public final class FullTerms implements Check {
@@ -24,12 +28,17 @@ public final class FullTerms implements Check {
     }
 
     @Override
-    public void executed(Executed event) {
-        batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(event.execution()));
-    }
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+        batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(executed.execution()));
+    } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+onSent(sent.atMicros(), sent.from(), ordering.message());
+}
+}
 
-    @Override
-    public void said(long atMicros, int replicaId, Message message) {
+
+
+    private void onSent(long atMicros, int replicaId, Message message) {
         if (atMicros < calm.untilMicros()
                 && message instanceof Message.Sync sync
                 && sync.slot().regency() > regency) {

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Signed;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Signed;
 
 /** What correct replicas have executed: for each sequence what the first of them made of it. */
 final class History {

@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
-import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Roster;
@@ -23,11 +22,17 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Judged;
-import org.kingcobra.sim.check.Check.Restored;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Judged;
+import org.kingcobra.sim.check.SimEvent.LinkClosed;
+import org.kingcobra.sim.check.SimEvent.RequestArrived;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I19: a correct leader is left only when it was late (docs/PROTOCOL.md, section 8). A replica that sends SUSPECT of its own
@@ -91,7 +96,27 @@ final class LeaderTimeoutCheck implements Check {
     }
 
     @Override
-    public void arrived(int replicaId, ByteString envelope) {
+public void on(SimEvent event) {
+if (event instanceof RequestArrived arrived) {
+onRequestArrived(arrived);
+} else if (event instanceof Judged judged) {
+onJudged(judged);
+} else if (event instanceof Started started) {
+onStarted(started);
+} else if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof Restored restored) {
+onRestored(restored);
+} else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+onSent(sent.atMicros(), sent.from(), ordering.message());
+} else if (event instanceof LinkClosed closed) {
+        seats.get(closed.replicaId()).unlinked.add(closed.peer());
+    }
+}
+
+private void onRequestArrived(RequestArrived event) {
+int replicaId = event.replicaId();
+ByteString envelope = event.envelope();
         if (!seats.get(replicaId).envelopes.containsKey(envelope)
                 && !facts.seats().isSpent(replicaId, envelope)) {
             seats.get(replicaId).envelopes.putIfAbsent(envelope, now(replicaId));
@@ -99,20 +124,19 @@ final class LeaderTimeoutCheck implements Check {
     }
 
     /** It votes for what is valid; that its disk takes it comes later. */
-    @Override
-    public void judged(Judged event) {
+    private void onJudged(Judged event) {
         if (event.verdict() == Verdict.VALID) {
             seats.get(event.replicaId()).voted.putIfAbsent(event.sequence(), now(event.replicaId()));
         }
     }
 
-    @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+    private void onStarted(Started event) {
+int replicaId = event.replicaId();
         Waiting waiting = new Waiting();
         long now = now(replicaId);
         waiting.startSince = now;
         waiting.runSince = now;
-        for (LogRecord entry : incarnation.records()) {
+        for (LogRecord entry : event.incarnation().records()) {
             if (entry instanceof LogRecord.Wrote wrote) {
                 waiting.voted.put(wrote.write().slot().sequence(), now);
             } else if (entry instanceof LogRecord.Accepted accepted) {
@@ -124,8 +148,7 @@ final class LeaderTimeoutCheck implements Check {
         seats.set(replicaId, waiting);
     }
 
-    @Override
-    public void executed(Executed event) {
+    private void onExecuted(Executed event) {
         settle(event.replicaId(), event.sequence());
         long now = now(event.replicaId());
         boolean isToChange = event.host().newestMembership().firstSequence() > event.sequence() + 1;
@@ -147,8 +170,7 @@ final class LeaderTimeoutCheck implements Check {
         }
     }
 
-    @Override
-    public void restored(Restored event) {
+    private void onRestored(Restored event) {
         settle(event.replicaId(), event.sequence());
         if (filling.contains(event.sequence())) {
             seats.get(event.replicaId()).changeSince = now(event.replicaId());
@@ -178,8 +200,7 @@ final class LeaderTimeoutCheck implements Check {
         return isLong(replicaId, oldest);
     }
 
-    @Override
-    public void said(long atMicros, int replicaId, Message message) {
+    private void onSent(long atMicros, int replicaId, Message message) {
         if (message instanceof Message.Propose propose) {
             votes(replicaId, propose.vote());
         } else if (message instanceof Message.ProposeDigests propose) {
@@ -195,10 +216,7 @@ final class LeaderTimeoutCheck implements Check {
         }
     }
 
-    @Override
-    public void unlinked(int replicaId, int peer) {
-        seats.get(replicaId).unlinked.add(peer);
-    }
+    
 
     private void suspects(long atMicros, int replicaId, Slot wanted) {
         boolean isRepeated = isAtLeast(suspected.get(replicaId), wanted);

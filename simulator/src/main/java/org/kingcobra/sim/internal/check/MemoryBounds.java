@@ -1,9 +1,12 @@
 package org.kingcobra.sim.internal.check;
 
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -24,18 +27,27 @@ final class MemoryBounds implements Check {
     }
 
     @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
-        stableBefore.put(replicaId, stable.getOrDefault(replicaId, 0L));
+public void on(SimEvent event) {
+if (event instanceof Started started) {
+        stableBefore.put(started.replicaId(), stable.getOrDefault(started.replicaId(), 0L));
+    } else if (event instanceof CheckpointStable stable) {
+onCheckpointStable(stable);
+} else if (event instanceof UsageSampled sampled) {
+onUsageSampled(sampled);
+}
+}
+
+
+
+    private void onCheckpointStable(CheckpointStable event) {
+        stable.merge(event.replicaId(), event.sequence(), Math::max);
+        stableBefore.computeIfPresent(event.replicaId(), (any, before) -> event.sequence() < before ? before : null);
     }
 
-    @Override
-    public void stabilised(long atMicros, int replicaId, long sequence) {
-        stable.merge(replicaId, sequence, Math::max);
-        stableBefore.computeIfPresent(replicaId, (any, before) -> sequence < before ? before : null);
-    }
-
-    @Override
-    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+    private void onUsageSampled(UsageSampled event) {
+long atMicros = event.atMicros();
+int replicaId = event.replicaId();
+ResourceUsage usage = event.usage();
         expect(
                 atMicros,
                 replicaId,

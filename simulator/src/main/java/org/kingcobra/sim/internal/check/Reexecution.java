@@ -24,11 +24,12 @@ import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Ending;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.Agreement.Divergence;
@@ -89,7 +90,15 @@ final class Reexecution implements Check, Order {
     }
 
     @Override
-    public void executed(Executed event) {
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onExecuted(Executed event) {
         for (Executed next : history.takeNext()) {
             if (!stopped) {
                 new OneBatch(next).replay();
@@ -98,8 +107,7 @@ final class Reexecution implements Check, Order {
     }
 
     /** A service that is not deterministic differs from its model as well, but that is not what is wrong with it. */
-    @Override
-    public void ended(Ending event) {
+    private void onRunEnded(RunEnded event) {
         suspicion.filter(unused -> !findings.has("I1")).ifPresent(findings::add);
     }
 

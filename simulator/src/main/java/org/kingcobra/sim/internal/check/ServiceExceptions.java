@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -28,15 +30,17 @@ public final class ServiceExceptions implements Check {
     }
 
     @Override
-    public void executed(Executed event) {
-        for (ServiceFailure failure : event.execution().failures()) {
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+for (ServiceFailure failure : executed.execution().failures()) {
             if (!findings.has(ID) && !isExpected.test(failure.thrown())) {
                 String what = failure.service() + " threw " + failure.thrown() + " during " + failure.during();
                 findings.add(new Violation(
-                        ID, event.atMicros(), event.replicaId(), event.sequence(), what, stack(failure.thrown())));
+                        ID, executed.atMicros(), executed.replicaId(), executed.sequence(), what, stack(failure.thrown())));
             }
         }
-    }
+}
+}
 
     /** As {@link Class#isInstance}, by name, because each replica of a test may have loaded the class for itself. */
     public static boolean isOf(Class<? extends Throwable> type, Throwable thrown) {

@@ -16,8 +16,11 @@ import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.byzantine.Votes;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I10 of all that a replica signs: no two votes or STOPDATAs of an honest replica are evidence, whether or not anybody holds both.
@@ -46,7 +49,13 @@ public final class SignedVotes implements Check {
     }
 
     @Override
-    public void said(long atMicros, int replicaId, Message message) {
+public void on(SimEvent event) {
+if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+onSent(sent.atMicros(), sent.from(), ordering.message());
+}
+}
+
+private void onSent(long atMicros, int replicaId, Message message) {
         if (!isAccountable.test(replicaId)) {
             return;
         }

@@ -12,6 +12,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -33,7 +35,13 @@ public final class StateComparison implements Check {
     }
 
     @Override
-    public void executed(Executed event) {
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+onExecuted(executed);
+}
+}
+
+private void onExecuted(Executed event) {
         if (event.sequence() % everySequences != 0) {
             return;
         }

@@ -19,10 +19,16 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.ReplicaState;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I15: what an honest replica signs keeps what it has promised before, in whatever run of its incarnation; the argument for safety
@@ -78,7 +84,17 @@ final class VoteSafetyCheck implements Check {
     }
 
     @Override
-    public void said(long atMicros, int replicaId, Message message) {
+public void on(SimEvent event) {
+if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+onSent(sent.atMicros(), sent.from(), ordering.message());
+} else if (event instanceof Started started) {
+onStarted(started);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onSent(long atMicros, int replicaId, Message message) {
         if (message instanceof Message.Checkpoint checkpoint
                 && checkpoint.vote().replica() == replicaId) {
             long sequence = checkpoint.vote().slot().sequence();
@@ -186,8 +202,10 @@ final class VoteSafetyCheck implements Check {
     }
 
     /** What it has said is among what it finds; what it finds it may have signed without having said so. */
-    @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+    private void onStarted(Started event) {
+long atMicros = event.atMicros();
+int replicaId = event.replicaId();
+Incarnation incarnation = event.incarnation();
         Recalled recalled = new Recalled(replicaId);
         incarnation.records().forEach(entry -> entry.match(recalled));
         long stable =
@@ -217,9 +235,8 @@ final class VoteSafetyCheck implements Check {
     }
 
     /** A replica may have to start from the checkpoint for which its log was cut, so the log must hold all votes after that. */
-    @Override
-    public void ended(Ending event) {
-        for (Standing standing : event.replicas()) {
+    private void onRunEnded(RunEnded event) {
+        for (ReplicaState standing : event.replicas()) {
             standing.host()
                     .ifPresent(host -> facts.seats().log(standing.replicaId()).ifPresent(log -> {
                         Recalled recalled = new Recalled(standing.replicaId());

@@ -13,11 +13,14 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Judged;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Judged;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.byzantine.Votes;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I18: what every voter must decide alike, whatever it has executed since (docs/PROTOCOL.md, sections 2 and 6). A batch has one
@@ -42,7 +45,17 @@ final class VoterConsistencyCheck implements Check {
     }
 
     @Override
-    public void judged(Judged event) {
+public void on(SimEvent event) {
+if (event instanceof Judged judged) {
+onJudged(judged);
+} else if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+onSent(sent.atMicros(), sent.from(), ordering.message());
+}
+}
+
+private void onJudged(Judged event) {
         Judged first = verdicts.putIfAbsent(new Question(event.sequence(), event.batch()), event);
         if (first != null && first.verdict() != event.verdict()) {
             add(
@@ -55,16 +68,14 @@ final class VoterConsistencyCheck implements Check {
     }
 
     /** The first replica that executes the change is the first that can know of it. */
-    @Override
-    public void executed(Executed event) {
+    private void onExecuted(Executed event) {
         long newest = Membership.countOf(event.host().newestMembership().id());
         if (newest == begins.lastKey() + 1) {
             begins.put(newest, event.sequence() + facts.settings().window());
         }
     }
 
-    @Override
-    public void said(long atMicros, int replicaId, Message message) {
+    private void onSent(long atMicros, int replicaId, Message message) {
         Votes.in(message)
                 .filter(vote -> vote.replica() == replicaId && ABOUT_A_SEQUENCE.contains(vote.kind()))
                 .ifPresent(vote -> check(atMicros, vote));

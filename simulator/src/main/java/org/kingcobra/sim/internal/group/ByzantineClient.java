@@ -13,7 +13,8 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.sim.check.Check.Signed;
+import org.kingcobra.sim.check.SimEvent.ClientMisbehaved;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
@@ -25,15 +26,15 @@ final class ByzantineClient {
     private static final int GARBAGE_BYTES_MAX = 300;
     private static final int GAP_MAX = 50;
 
-    private final ClientEnvironment world;
+    private final SimGroup group;
     private final SimClient.Role role;
     private final List<ByteString> old = new ArrayList<>();
     private Optional<ClientFaultKind> current = Optional.empty();
     /** The instance under which it signs at the moment. */
     private long instance;
 
-    ByzantineClient(ClientEnvironment world, SimClient.Role role) {
-        this.world = world;
+    ByzantineClient(SimGroup group, SimClient.Role role) {
+        this.group = group;
         this.role = role;
     }
 
@@ -63,7 +64,7 @@ final class ByzantineClient {
     void instead(long ofInstance, long number, List<RequestedOperation> operations) {
         instance = ofInstance;
         ClientFaultKind how = current.orElseThrow();
-        world.misbehaved(role.node(), how);
+        group.publish(new ClientMisbehaved(group.nowMicros(), role.node(), how));
         switch (how) {
             case CONFLICTING -> conflict(number, operations);
             case PARTIAL -> sendTo(random().below(replicas()), signed(number, number, operations));
@@ -114,7 +115,7 @@ final class ByzantineClient {
 
     /** A body that names a replica, signed with the key at hand. */
     private ByteString forged(long number, List<RequestedOperation> operations) {
-        ClientId victim = random().pick(world.genesis().replicas());
+        ClientId victim = random().pick(group.identities().genesis().replicas());
         Identity posing = new Identity() {
             @Override
             public ClientId id() {
@@ -126,7 +127,7 @@ final class ByzantineClient {
                 return role.identity().sign(message);
             }
         };
-        return new EnvelopeSigner(world.genesis().groupId(), posing).sign(number, number, operations);
+        return new EnvelopeSigner(group.identities().genesis().groupId(), posing).sign(number, number, operations);
     }
 
     private void garble(long number, List<RequestedOperation> operations) {
@@ -154,9 +155,9 @@ final class ByzantineClient {
         boolean isOwnKey = random().below(2) == 0;
         for (int copy = 0; copy < COPIES / 2; copy++) {
 
-            Identity stranger = isOwnKey ? role.identity() : world.stranger();
+            Identity stranger = isOwnKey ? role.identity() : group.identities().keys().identity("stranger");
             instance = random().nextLong();
-            long number = world.freshOperation(stranger.id()) + random().below(GAP_MAX);
+            long number = group.freshOperation(stranger.id()) + random().below(GAP_MAX);
             sendToAll(signed(stranger, number, number, operations));
         }
         sendToAll(random().pick(old));
@@ -172,7 +173,7 @@ final class ByzantineClient {
     /** A read that nobody will ever be able to answer. */
     private void askForTheFuture(RequestedOperation operation) {
         for (int replicaId = 0; replicaId < replicas(); replicaId++) {
-            world.send(role.node(), replicaId, new SimMessage.Read(random().nextLong(), Long.MAX_VALUE, operation));
+            group.send(role.node(), replicaId, new SimMessage.Read(random().nextLong(), Long.MAX_VALUE, operation));
         }
     }
 
@@ -181,14 +182,14 @@ final class ByzantineClient {
     }
 
     private ByteString signed(Identity who, long first, long floor, List<RequestedOperation> operations) {
-        ByteString bytes = new EnvelopeSigner(world.genesis().groupId(), who, instance).sign(first, floor, operations);
+        ByteString bytes = new EnvelopeSigner(group.identities().genesis().groupId(), who, instance).sign(first, floor, operations);
         boolean canBeOrdered =
                 first >= 1 && first <= Long.MAX_VALUE - operations.size() && floor >= 1 && floor <= first;
         if (canBeOrdered) {
             remember(bytes);
             Envelope envelope = new Envelope(
                     bytes, Digest.of(bytes), new ClientInstance(who.id(), instance), first, floor, operations);
-            world.signed(new Signed(world.nowMicros(), role.node(), envelope, false));
+            group.publish(new Signed(group.nowMicros(), role.node(), envelope, false));
         }
         return bytes;
     }
@@ -200,11 +201,11 @@ final class ByzantineClient {
     }
 
     private void sendTo(int replicaId, ByteString bytes) {
-        world.send(role.node(), replicaId, new SimMessage.Request(bytes));
+        group.send(role.node(), replicaId, new SimMessage.Request(bytes));
     }
 
     private int replicas() {
-        return world.genesis().size().n();
+        return group.identities().genesis().size().n();
     }
 
     private RandomStream random() {

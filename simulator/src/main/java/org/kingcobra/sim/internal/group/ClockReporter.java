@@ -7,6 +7,8 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.check.SimEvent.ClockSent;
+import org.kingcobra.sim.check.SimEvent.RequestArrived;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
@@ -67,9 +69,9 @@ final class ClockReporter {
         ByteString command = CoreCommands.clockReading(reading);
         ByteString envelope = new EnvelopeSigner(group.identities().groupId(), identity())
                 .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
-        group.tell(watcher -> watcher.toldClock(group.nowMicros(), replicaId, reading));
+        group.publish(new ClockSent(group.nowMicros(), replicaId, reading));
         group.broadcast(replicaId, new SimMessage.Request(envelope));
-        group.tell(watcher -> watcher.arrived(replicaId, envelope));
+        group.publish(new RequestArrived(group.nowMicros(), replicaId, envelope));
         node.submit(envelope, clock.nowMicros());
     }
 }

@@ -63,20 +63,11 @@ public final class FaultFreeRuns {
                 .withTermMicros(Math.max(2 * timeout, drawn.settings().termMicros()));
         ClientLoad load = drawn.load();
         Deployment deployment = drawn.deployment();
-        return new Scenario(
-                drawn.replicas(),
-                drawn.seed(),
-                drawn.workload(),
-                settings,
-                new ClientLoad(
+        return Scenario.builder().replicas(drawn.replicas()).seed(drawn.seed()).workload(drawn.workload()).settings(settings).load(new ClientLoad(
                         load.clients(),
                         load.operationsPerClient(),
                         load.operationsPerEnvelope(),
                         timeout / ENVELOPES_PER_TIMEOUT,
-                        load.instances()),
-                drawn.healAtMicros(),
-                false,
-                new FaultPlan(faults),
-                Deployment.PLAIN.with(deployment.durability()).withClockMicros(deployment.clockMicros()));
+                        load.instances())).healAtMicros(drawn.healAtMicros()).plan(new FaultPlan(faults)).deployment(Deployment.PLAIN.with(deployment.durability()).withClockMicros(deployment.clockMicros())).build();
     }
 }

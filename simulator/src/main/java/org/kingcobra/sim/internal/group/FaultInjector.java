@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.kingcobra.sim.check.SimEvent.CrashInjected;
+import org.kingcobra.sim.check.SimEvent.Healed;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -75,7 +77,7 @@ final class FaultInjector {
     /** All faults end, but what Byzantine seats say; a replica that has crashed starts again. */
     void heal() {
         healed = true;
-        group.tell(watcher -> watcher.healed(group.nowMicros()));
+        group.publish(new Healed(group.nowMicros()));
         ambushes.clear();
         partitions.clear();
         oneWays.clear();
@@ -175,7 +177,7 @@ final class FaultInjector {
         boolean happens =
                 !group.replica(replicaId).isCrashed() && (!group.deployment().forgets() || mayBecomeFaulty(replicaId));
         if (happens) {
-            group.tell(watcher -> watcher.struck(group.nowMicros(), replicaId, when));
+            group.publish(new CrashInjected(group.nowMicros(), replicaId, when));
             group.crash(replicaId);
             hints.crashed(replicaId);
         }

@@ -5,19 +5,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.kingcobra.bft.FaultRecord;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Evidence;
-import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Healed;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Restarted;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.check.SimEvent.StateHashed;
+import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.report.Mark;
 
@@ -52,16 +57,38 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
-        silent.set(replicaId);
-    }
+public void on(SimEvent event) {
+if (event instanceof Started started) {
+        silent.set(started.replicaId());
+    } else if (event instanceof Sent sent) {
+onSent(sent);
+} else if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof StateHashed hashed) {
+        checkpointAtMicros = hashed.atMicros();
+    } else if (event instanceof Restored restored) {
+onRestored(restored);
+} else if (event instanceof Reported reported) {
+onReported(reported);
+} else if (event instanceof UsageSampled sampled) {
+onUsageSampled(sampled);
+} else if (event instanceof Crashed crashed) {
+onCrashed(crashed);
+} else if (event instanceof Restarted restarted) {
+onRestarted(restarted);
+} else if (event instanceof Healed healedEvent) {
+onHealed(healedEvent);
+}
+}
 
-    @Override
-    public void sent(long atMicros, int from, int to, SimMessage message) {
+
+
+    private void onSent(Sent event) {
+int from = event.from();
         boolean isFirst = silent.get(from);
         silent.clear(from);
-        if (message instanceof SimMessage.Ordering ordering && !group.isFaulty(from)) {
-            said(atMicros, ordering.message());
+        if (event.message() instanceof SimMessage.Ordering ordering && !group.isFaulty(from)) {
+            said(event.atMicros(), ordering.message());
             if (isFirst && ordering.message() instanceof Message.Stop stop) {
                 stopped(stop.vote());
             }
@@ -94,8 +121,8 @@ final class MarkObserver implements Observer {
         highestSynced = regency;
     }
 
-    @Override
-    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
+    private void onExecuted(Executed event) {
+int replicaId = event.replicaId();
         group.reach(Mark.DECIDED);
         if (!group.isFaulty(replicaId)) {
             group.replica(replicaId).order().ifPresent(this::markTerms);
@@ -106,8 +133,8 @@ final class MarkObserver implements Observer {
                 .isPresent()) {
             group.reach(Mark.TIME_AGREED);
         }
-        if (batch.sequence() > markedSequence) {
-            markedSequence = batch.sequence();
+        if (event.sequence() > markedSequence) {
+            markedSequence = event.sequence();
             group.replica(replicaId).host().map(BatchExecutor::faultRecord).ifPresent(this::mark);
         }
     }
@@ -134,30 +161,25 @@ final class MarkObserver implements Observer {
         }
     }
 
-    @Override
-    public void summarised(long atMicros, int replicaId, long sequence, Digest state) {
-        checkpointAtMicros = atMicros;
-    }
+    
 
-    @Override
-    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
-        if (!group.isByzantine(replicaId)) {
+    private void onRestored(Restored event) {
+        if (!group.isByzantine(event.replicaId())) {
             group.reach(Mark.STATE_TRANSFERRED);
         }
     }
 
-    @Override
-    public void reported(long atMicros, int replicaId, Evidence evidence) {
-        if (!group.isByzantine(replicaId)) {
+    private void onReported(Reported event) {
+        if (!group.isByzantine(event.replicaId())) {
             group.reach(
-                    evidence instanceof Evidence.Equivocation
+                    event.evidence() instanceof Evidence.Equivocation
                             ? Mark.EVIDENCE_OF_EQUIVOCATION
                             : Mark.EVIDENCE_OF_FORGERY);
         }
     }
 
-    @Override
-    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+    private void onUsageSampled(UsageSampled event) {
+int replicaId = event.replicaId();
         if (group.replica(replicaId)
                 .order()
                 .filter(order -> order.logEnd() > order.stableSequence() + logLength)
@@ -171,13 +193,12 @@ final class MarkObserver implements Observer {
         }
     }
 
-    @Override
-    public void crashed(long atMicros, int replicaId) {
-        stuck.remove(replicaId);
-        if (atMicros - stoppedAtMicros < NEAR_MICROS) {
+    private void onCrashed(Crashed event) {
+        stuck.remove(event.replicaId());
+        if (event.atMicros() - stoppedAtMicros < NEAR_MICROS) {
             group.reach(Mark.CRASHED_IN_LEADER_CHANGE);
         }
-        if (atMicros - checkpointAtMicros < NEAR_MICROS) {
+        if (event.atMicros() - checkpointAtMicros < NEAR_MICROS) {
             group.reach(Mark.CRASHED_NEAR_CHECKPOINT);
         }
         for (int other = 0; other < group.replicaCount(); other++) {
@@ -188,16 +209,14 @@ final class MarkObserver implements Observer {
         group.reach(Mark.ALL_REPLICAS_CRASHED);
     }
 
-    @Override
-    public void restarted(long atMicros, int replicaId, DiskOutcome found) {
-        if (!healed && !group.isByzantine(replicaId)) {
-            group.reach(found.forgetsVotes() ? Mark.RESTARTED_WITHOUT_DISK : Mark.RESTARTED_FROM_DISK);
+    private void onRestarted(Restarted event) {
+        if (!healed && !group.isByzantine(event.replicaId())) {
+            group.reach(event.disk().forgetsVotes() ? Mark.RESTARTED_WITHOUT_DISK : Mark.RESTARTED_FROM_DISK);
         }
     }
 
     /** What has crashed starts again then in every run. */
-    @Override
-    public void healed(long atMicros) {
+    private void onHealed(Healed event) {
         healed = true;
     }
 }

@@ -7,30 +7,20 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.ReplicaLog;
-import org.kingcobra.bft.internal.message.Evidence;
-import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Ending;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Judged;
-import org.kingcobra.sim.check.Check.Read;
-import org.kingcobra.sim.check.Check.Restored;
-import org.kingcobra.sim.check.Check.Signed;
-import org.kingcobra.sim.check.Check.Standing;
-import org.kingcobra.sim.check.Check.Summarised;
-import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Failed;
+import org.kingcobra.sim.check.SimEvent.ReceivedFromFaulty;
+import org.kingcobra.sim.check.SimEvent.ReplicaState;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Suspected;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.Checks;
 import org.kingcobra.sim.internal.check.FairShares;
@@ -86,13 +76,13 @@ final class RunChecks implements Observer {
 
     /** To be called when the run is over. */
     void end() {
-        List<Standing> replicas = group.identities().membership().chain().newest().members().keySet().stream()
-                .map(replicaId -> new Standing(
+        List<ReplicaState> replicas = group.identities().membership().chain().newest().members().keySet().stream()
+                .map(replicaId -> new ReplicaState(
                         replicaId,
                         group.replica(replicaId).host(),
                         group.replica(replicaId).hasArchive()))
                 .toList();
-        checks.ended(new Ending(
+        group.publish(new RunEnded(
                 group.nowMicros(),
                 replicas,
                 group.clients().stream()
@@ -102,139 +92,37 @@ final class RunChecks implements Observer {
     }
 
     @Override
-    public void sent(long atMicros, int from, int to, SimMessage message) {
-        if (message instanceof SimMessage.Ordering ordering && isNews(from, ordering.message())) {
-            checks.said(atMicros, from, ordering.message());
+    public void on(SimEvent event) {
+        if (event instanceof Failed failed && !group.isByzantine(failed.replicaId())) {
+            long executed = group.replica(failed.replicaId()).executed();
+            group.violate(new Violation("I0", failed.atMicros(), failed.replicaId(), executed, "own bug: " + failed.error()));
+        } else if (isRelevant(event)) {
+            checks.on(event);
         }
     }
 
-    /** Not the same to the next peer. */
-    private boolean isNews(int from, Message message) {
-        boolean isNews = latest[from] != message;
+    private boolean isRelevant(SimEvent event) {
+        if (event instanceof Sent sent) {
+            return sent.message() instanceof SimMessage.Ordering ordering && isFirstCopy(sent.from(), ordering.message());
+        } else if (event instanceof ReceivedFromFaulty received) {
+            return group.replica(received.replicaId()).hears();
+        } else if (event instanceof Suspected suspicion) { // A corrupted message looks like a fault of its sender.
+            return !group.network().hasDamaged(suspicion.suspect(), suspicion.replicaId())
+                    && !group.network().hasDamaged(suspicion.replicaId(), suspicion.suspect());
+        }
+        return true;
+    }
+
+    /** Whether the replica has not just sent the same message to another peer. */
+    private boolean isFirstCopy(int from, Message message) {
+        boolean isFirst = latest[from] != message;
         latest[from] = message;
-        return isNews;
+        return isFirst;
     }
 
-    @Override
-    public void arrived(int replicaId, ByteString envelope) {
-        checks.arrived(replicaId, envelope);
-    }
 
-    @Override
-    public void unlinked(int replicaId, int peer) {
-        checks.unlinked(replicaId, peer);
-    }
+    
 
-    @Override
-    public void began(long atMicros, int replicaId, Incarnation incarnation) {
-        checks.began(atMicros, replicaId, incarnation);
-    }
-
-    @Override
-    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
-        if (!group.isByzantine(replicaId)) { // whatever is executed there
-            checks.executed(new Executed(
-                    atMicros,
-                    replicaId,
-                    batch.envelopes(),
-                    execution,
-                    group.replica(replicaId).host().orElseThrow()));
-        }
-    }
-
-    @Override
-    public void judged(Judged event) {
-        checks.judged(event);
-    }
-
-    @Override
-    public void summarised(long atMicros, int replicaId, long sequence, Digest state) {
-        checks.summarised(new Summarised(atMicros, replicaId, sequence, state));
-    }
-
-    @Override
-    public void stabilised(long atMicros, int replicaId, long sequence) {
-        checks.stabilised(atMicros, replicaId, sequence);
-    }
-
-    @Override
-    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
-        checks.restored(new Restored(atMicros, replicaId, sequence, chainHead));
-    }
-
-    @Override
-    public void heardFromFaulty(long atMicros, int replicaId, int from, SimMessage message) {
-        if (message instanceof SimMessage.Ordering ordering
-                && group.replica(replicaId).hears()) {
-            checks.heard(atMicros, replicaId, ordering.message());
-        }
-    }
-
-    @Override
-    public void asked(Signed event) {
-        checks.signed(event);
-    }
-
-    @Override
-    public void answered(Answered event, ByteString leaf) {
-        checks.answered(event);
-    }
-
-    @Override
-    public void told(Told event) {
-        checks.told(event);
-    }
-
-    @Override
-    public void read(Read event) {
-        checks.read(event);
-    }
-
-    @Override
-    public void blamed(long atMicros, int client, ReplicaFault fault) {
-        checks.blamed(atMicros, client, fault);
-    }
-
-    @Override
-    public void toldClock(long atMicros, int replicaId, long readingMicros) {
-        checks.toldClock(atMicros, replicaId, readingMicros);
-    }
-
-    @Override
-    public void reported(long atMicros, int replicaId, Evidence evidence) {
-        checks.reported(atMicros, replicaId, evidence);
-    }
-
-    /** What a link between the two has damaged looks as if its sender had. */
-    @Override
-    public void suspected(long atMicros, int replicaId, int suspect, String why) {
-        if (!group.network().hasDamaged(suspect, replicaId) && !group.network().hasDamaged(replicaId, suspect)) {
-            checks.suspected(atMicros, replicaId, suspect, why);
-        }
-    }
-
-    @Override
-    public void diverged(long atMicros, int replicaId, long sequence) {
-        checks.diverged(atMicros, replicaId, sequence);
-    }
-
-    @Override
-    public void held(long atMicros, int replicaId, ResourceUsage usage) {
-        checks.held(atMicros, replicaId, usage);
-    }
-
-    @Override
-    public void crashed(long atMicros, int replicaId) {
-        checks.crashed(atMicros, replicaId);
-    }
-
-    @Override
-    public void broken(long atMicros, int replicaId, String what) {
-        if (!group.isByzantine(replicaId)) {
-            group.violate(new Violation(
-                    "I0", atMicros, replicaId, group.replica(replicaId).executed(), "own bug: " + what));
-        }
-    }
 
     /** The seats of a group as its invariants see them. */
     static final class GroupReplicas implements ReplicaView {

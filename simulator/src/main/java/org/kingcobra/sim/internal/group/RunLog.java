@@ -4,16 +4,18 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Read;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Read;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Restored;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -34,10 +36,34 @@ final class RunLog {
         observers.add(observer);
     }
 
-    /** Something that those who watch are to know, and that changes nothing. */
-    void tell(Consumer<Observer> event) {
+    
+
+    /** Adds the event to the trace, if its kind belongs there, and passes it to all observers. */
+    void publish(SimEvent event) {
+        trace(event);
         for (Observer observer : observers) {
-            event.accept(observer);
+            observer.on(event);
+        }
+    }
+
+    private void trace(SimEvent event) {
+        if (event instanceof Executed executed) {
+            add(TraceEvent.EXECUTED, executed.replicaId(), executed.sequence(), Fingerprint.beginning(executed.chainHead()));
+        } else if (event instanceof Restored restored) {
+            add(TraceEvent.RESTORED, restored.replicaId(), restored.sequence(), Fingerprint.beginning(restored.chainHead()));
+        } else if (event instanceof Reported reported) {
+            Evidence found = reported.evidence();
+            add(TraceEvent.REPORTED, reported.replicaId(), found.accused(), found instanceof Evidence.Equivocation ? 1 : 0);
+        } else if (event instanceof Crashed crashed) {
+            add(TraceEvent.CRASHED, crashed.replicaId(), 0, 0);
+        } else if (event instanceof Answered answered) {
+            add(TraceEvent.ANSWERED, answered.node(), answered.first().number(), answered.leaf().size());
+            trace.add(answered.leaf());
+        } else if (event instanceof Read read) {
+            add(TraceEvent.READ, read.node(), read.askedMicros(), read.reply().result().size());
+            trace.add(read.reply().result());
+        } else if (event instanceof Blamed blamed) {
+            add(TraceEvent.BLAMED, blamed.node(), blamed.fault().replica(), blamed.fault().isProof() ? 1 : 0);
         }
     }
 
@@ -54,54 +80,25 @@ final class RunLog {
         add(TraceEvent.PASSED, from, to, fingerprint.of(message));
     }
 
-    void sent(int from, int to, SimMessage message) {
-        long now = now();
-        for (Observer observer : observers) {
-            observer.sent(now, from, to, message);
-        }
-    }
 
-    void executed(int replicaId, DecidedBatch batch, Execution execution) {
-        add(TraceEvent.EXECUTED, replicaId, batch.sequence(), Fingerprint.beginning(execution.chainHead()));
-        tell(observer -> observer.executed(now(), replicaId, batch, execution));
-    }
 
-    void restored(int replicaId, long sequence, Digest chainHead) {
-        add(TraceEvent.RESTORED, replicaId, sequence, Fingerprint.beginning(chainHead));
-        tell(observer -> observer.restored(now(), replicaId, sequence, chainHead));
-    }
 
-    void reported(int replicaId, Evidence found) {
-        add(TraceEvent.REPORTED, replicaId, found.accused(), found instanceof Evidence.Equivocation ? 1 : 0);
-        tell(observer -> observer.reported(now(), replicaId, found));
-    }
 
-    void crashed(int replicaId) {
-        add(TraceEvent.CRASHED, replicaId, 0, 0);
-        tell(observer -> observer.crashed(now(), replicaId));
-    }
+
+
+
+
+
 
     void restarts(int replicaId, DiskOutcome found) {
         add(TraceEvent.RESTARTED, replicaId, found.forgetsVotes() ? 1 : 0, 0);
     }
 
-    void answered(Answered event, ByteString leaf) {
-        add(TraceEvent.ANSWERED, event.node(), event.first().number(), leaf.size());
-        trace.add(leaf);
-        tell(observer -> observer.answered(event, leaf));
-    }
 
-    void read(Read event) {
-        ByteString result = event.reply().result();
-        add(TraceEvent.READ, event.node(), event.askedMicros(), result.size());
-        trace.add(result);
-        tell(observer -> observer.read(event));
-    }
 
-    void blamed(int node, ReplicaFault fault) {
-        add(TraceEvent.BLAMED, node, fault.replica(), fault.isProof() ? 1 : 0);
-        tell(observer -> observer.blamed(now(), node, fault));
-    }
+
+
+
 
     /** Its words are not hashed: a Java machine may have chosen some of them. */
     void violate(Violation violation) {

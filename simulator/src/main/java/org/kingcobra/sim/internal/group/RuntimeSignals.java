@@ -3,6 +3,7 @@ package org.kingcobra.sim.internal.group;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.sim.check.SimEvent.LinkClosed;
 import org.kingcobra.sim.random.RandomStream;
 
 /** What a shell reports to its replica besides messages: closed links and planned stops. */
@@ -33,7 +34,7 @@ final class RuntimeSignals {
     /** The replica sees its link to the peer close. The peer may be running. */
     void close(int replicaId, int peer) {
         if (isWatched(replicaId, peer)) {
-            group.tell(watcher -> watcher.unlinked(replicaId, peer));
+            group.publish(new LinkClosed(group.nowMicros(), replicaId, peer));
             group.replica(replicaId).happen((node, now) -> node.unlinked(peer, now));
         }
     }

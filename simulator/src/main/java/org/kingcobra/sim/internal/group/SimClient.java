@@ -18,22 +18,27 @@ import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Read;
-import org.kingcobra.sim.check.Check.Signed;
-import org.kingcobra.sim.check.Check.Told;
-import org.kingcobra.sim.check.Check.Unanswered;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.Read;
+import org.kingcobra.sim.check.SimEvent.ReplyReceived;
+import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.check.SimEvent.Unanswered;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
@@ -91,9 +96,10 @@ final class SimClient {
 
     private static final Caller READER = new Caller(new Question(0, false), 0);
 
-    private final ClientEnvironment world;
+    private final SimGroup group;
     private final Role role;
     private final ClientPace pace;
+private final Runnable onDone;
     private final ByzantineClient mischief;
 
     private final TopicReceiver events;
@@ -110,7 +116,10 @@ final class SimClient {
     /** The replicas whose links it has seen close. */
     private final Set<Integer> unlinked = new TreeSet<>();
 
-    private List<RequestedOperation> latest = List.of();
+    /** The configurations that this client has verified. */
+private ConfigurationChain chain;
+
+private List<RequestedOperation> latest = List.of();
     private Optional<OpenRead> reading = Optional.empty();
     private long wakeAtMicros = Long.MAX_VALUE;
     private boolean thinking;
@@ -118,15 +127,18 @@ final class SimClient {
     private boolean isDeaf;
     private boolean isHeldBack;
 
-    SimClient(ClientEnvironment world, Role role, ClientPace pace) {
-        this.world = world;
+    /** @param onDone is called when the run need not wait for this client any more */
+SimClient(SimGroup group, Role role, ClientPace pace, Runnable onDone) {
+this.onDone = onDone;
+this.chain = ConfigurationChain.of(group.identities().genesis());
+        this.group = group;
         this.role = role;
         this.pace = pace;
-        this.mischief = new ByzantineClient(world, role);
+        this.mischief = new ByzantineClient(group, role);
 
-        this.events = new TopicReceiver(world);
-        this.turns = world.random("instances of " + role.node());
-        this.audits = world.random("audits of " + role.node());
+        this.events = new TopicReceiver(() -> ReplyCollector.ofEvents(this::configuration, this::verify));
+        this.turns = group.random("instances of " + role.node());
+        this.audits = group.random("audits of " + role.node());
         for (int i = 0; i < pace.instances(); i++) {
             cores.add(newCore());
         }
@@ -149,22 +161,22 @@ final class SimClient {
     private final class Outside implements ClientCore.ClientIo<Caller> {
         @Override
         public Genesis genesis() {
-            return world.genesis();
+            return group.identities().genesis();
         }
 
         @Override
         public Configuration configuration() {
-            return world.configuration();
+            return chain.newest();
         }
 
         @Override
         public long freshOperation() {
-            return world.freshOperation(role.id());
+            return group.freshOperation(role.id());
         }
 
         @Override
         public Decoded<Verified> verify(SignedReply reply) {
-            return world.verify(reply);
+            return SimClient.this.verify(reply);
         }
 
         @Override
@@ -194,17 +206,21 @@ final class SimClient {
     }
 
     Configuration configuration() {
-        return world.configuration();
+        return chain.newest();
     }
 
-    int node() {
+    private Decoded<Verified> verify(SignedReply reply) {
+return SignedReplies.verifyAnswer(reply, chain.groupId(), chain.newest(), group.identities().keys());
+}
+
+int node() {
         return role.node();
     }
 
     /** The process of a replica has ended, and has closed its links. */
     void unlinked(int replica) {
         unlinked.add(replica);
-        world.after(1, () -> {
+        group.after(1, () -> {
             cores.forEach(core -> core.unlinked(replica));
             perform();
         });
@@ -234,14 +250,14 @@ final class SimClient {
                 .flatMap(core -> core.oldest().stream())
                 .findFirst()
                 .map(oldest -> new Unanswered(role.node(), oldest.operation(), oldest.sentMicros()))
-                .orElse(new Unanswered(role.node(), cores.get(0).nextNumber(), world.nowMicros())));
+                .orElse(new Unanswered(role.node(), cores.get(0).nextNumber(), group.nowMicros())));
     }
 
     /** Begins, or goes on, to ask. One question may wait while as many envelopes as it may send are in flight. */
     void start() {
         if (!thinking && !isHeldBack && !role.actor().isDone() && questions.size() <= pace.envelopesInFlight()) {
             thinking = true;
-            world.after(setsUp() ? 0 : role.random().exponential(pace.thinkMeanMicros()), this::ask);
+            group.after(setsUp() ? 0 : role.random().exponential(pace.thinkMeanMicros()), this::ask);
         }
     }
 
@@ -257,7 +273,7 @@ final class SimClient {
     /** To be called before it starts: it will not always keep to the rules, so nothing of it is to be waited for. */
     void turnDishonest() {
         honest = false;
-        world.done(role.node());
+        onDone.run();
     }
 
     /** Keeps to the rules no longer, or again. */
@@ -287,9 +303,9 @@ final class SimClient {
                 ? Optional.empty()
                 : role.actor().question();
         if (question.isPresent()) {
-            reading = Optional.of(new OpenRead(question.get(), world.nowMicros()));
+            reading = Optional.of(new OpenRead(question.get(), group.nowMicros()));
             readAnswers.forget();
-            turns.pick(cores).read(question.get(), READER, world.nowMicros());
+            turns.pick(cores).read(question.get(), READER, group.nowMicros());
             perform();
             start();
             return;
@@ -304,7 +320,7 @@ final class SimClient {
             isDeaf = true;
             ClientCore<Caller> core = turns.pick(cores);
             mischief.instead(core.instance().id(), core.leaveOut(operations.size()), operations);
-            world.after(role.random().exponential(pace.thinkMeanMicros()), this::start);
+            group.after(role.random().exponential(pace.thinkMeanMicros()), this::start);
         } else {
             ask(operations, true);
             start();
@@ -319,7 +335,7 @@ final class SimClient {
         }
         cores.set(index, newCore()).takeCallers().forEach(caller -> questions.remove(caller.question()));
         if (isBusy) {
-            world.reach(Mark.INSTANCE_KILLED);
+            group.reach(Mark.INSTANCE_KILLED);
         }
         tellActor();
     }
@@ -331,9 +347,9 @@ final class SimClient {
         for (int i = 0; i < operations.size(); i++) {
             core.add(operations.get(i), new Caller(question, i));
         }
-        core.flush(world.nowMicros());
+        core.flush(group.nowMicros());
         if (cores.stream().filter(any -> any.oldest().isPresent()).count() > 1) {
-            world.reach(Mark.INSTANCES_OVERLAPPED);
+            group.reach(Mark.INSTANCES_OVERLAPPED);
         }
         perform();
     }
@@ -347,14 +363,14 @@ final class SimClient {
         long wanted = soonest;
         if (wanted < wakeAtMicros) {
             wakeAtMicros = wanted;
-            world.after(Math.max(1, wanted - world.nowMicros()), () -> wake(wanted));
+            group.after(Math.max(1, wanted - group.nowMicros()), () -> wake(wanted));
         }
     }
 
     private void wake(long wanted) {
         if (wanted == wakeAtMicros) {
             wakeAtMicros = Long.MAX_VALUE;
-            cores.forEach(core -> core.tick(world.nowMicros()));
+            cores.forEach(core -> core.tick(group.nowMicros()));
             perform();
         }
     }
@@ -365,45 +381,48 @@ final class SimClient {
             mischief.remember(bytes);
             Envelope envelope = new Envelope(
                     bytes, Digest.of(bytes), sender, send.firstOperation(), send.floor(), send.operations());
-            world.signed(new Signed(world.nowMicros(), role.node(), envelope, honest));
+            group.publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
             send.leader().ifPresentOrElse(leader -> send(leader, bytes), () -> send(bytes));
         } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
-            world.retried();
+            group.reach(Mark.CLIENT_RETRIED);
             send(repeat.envelope());
         } else if (effect instanceof ClientEffect.Resend<Caller> resend) {
             send(resend.replica(), resend.envelope());
         } else if (effect instanceof ClientEffect.SendRead<Caller> read) {
             readAnswers.asked(read.number());
-            world.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
+            group.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
         } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
-            readAnswers.objection(configuration().size()).ifPresent(why -> world.believedTooEarly(node(), why));
+            readAnswers.objection(configuration().size()).ifPresent(why -> group.violate(new Violation("I7", group.nowMicros(), node(), 0, "it believes a fast read, but " + why)));
             endRead(read.reply());
             start();
             endIfDone();
         } else if (effect instanceof ClientEffect.Answered<Caller> answered) {
             believe(answered);
         } else if (effect instanceof ClientEffect.Blame<Caller> blame && honest) {
-            world.blamed(role.node(), blame.fault());
+            group.publish(new Blamed(group.nowMicros(), role.node(), blame.fault()));
         } // nobody is to blame for what could be nonsense from a link, and what is undecided stays unanswered
     }
 
     private void endRead(Reply reply) {
         reading.filter(read -> !reply.is(CoreStatus.RESULT_FORGOTTEN) && !reply.is(CoreStatus.CONFLICT))
                 .ifPresent(read ->
-                        world.read(new Read(node(), read.sinceMicros(), world.nowMicros(), read.query(), reply)));
+                        {
+group.reach(Mark.READ_FAST);
+group.publish(new Read(node(), read.sinceMicros(), group.nowMicros(), read.query(), reply));
+});
         reading = Optional.empty();
     }
 
     private void send(ByteString envelope) {
         SimMessage request = new SimMessage.Request(envelope);
         if (!mischief.hasVanished()) {
-            configuration().voters().forEach(replicaId -> world.send(role.node(), replicaId, request));
+            configuration().voters().forEach(replicaId -> group.send(role.node(), replicaId, request));
         }
     }
 
     private void send(int replica, ByteString envelope) {
         if (!mischief.hasVanished()) {
-            world.send(node(), replica, new SimMessage.Request(envelope));
+            group.send(node(), replica, new SimMessage.Request(envelope));
         }
     }
 
@@ -411,19 +430,20 @@ final class SimClient {
         boolean isReplica = configuration().votes(from);
         if (message instanceof SimMessage.Transfer transfer
                 && transfer.message() instanceof TransferMessage.FoundLinks links) {
-            world.learn(node(), links.page());
-            cores.forEach(core -> core.flush(world.nowMicros()));
+            chain = chain.extendedBy(links.page(), group.identities().keys());
+group.machines().verifyLearnt(node(), chain);
+            cores.forEach(core -> core.flush(group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
             readAnswers.received(from, answer.number(), answer.answer());
             Notice notice = new Notice.ReadReply(answer.number(), answer.answer());
-            cores.forEach(core -> core.receive(from, notice, world.nowMicros()));
+            cores.forEach(core -> core.receive(from, notice, group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Refusal refusal) {
-            cores.forEach(core -> core.receive(from, refusal.busy(), world.nowMicros()));
+            cores.forEach(core -> core.receive(from, refusal.busy(), group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Hint leader) {
-            cores.forEach(core -> core.receive(from, new Notice.Leader(leader.hint()), world.nowMicros()));
+            cores.forEach(core -> core.receive(from, new Notice.Leader(leader.hint()), group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Answer answer) {
             route(from, answer.reply());
@@ -452,9 +472,9 @@ final class SimClient {
     private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer told) {
         long first = told.firstOperation();
         if (honest && !told.settlesNothing() && core.remembers(first)) {
-            world.told(new Told(world.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
+            group.publish(new ReplyReceived(group.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
         }
-        core.receive(from, reply, world.nowMicros());
+        core.receive(from, reply, group.nowMicros());
         perform();
     }
 
@@ -466,15 +486,13 @@ final class SimClient {
         }
         if (honest) {
 
-            world.answered(
-                    new Answered(world.nowMicros(), role.node(), answered.first(), answered.replies()),
-                    answered.leaf());
+            group.publish(new Answered(group.nowMicros(), role.node(), answered.first(), answered.replies(), answered.leaf()));
         }
         for (int i = 0; i < answered.callers().size(); i++) {
             Caller caller = answered.callers().get(i);
             Reply reply = answered.replies().get(i);
             if (caller.equals(READER)) {
-                world.readFailed();
+                group.reach(Mark.READ_IN_ORDER);
                 // A dishonest client may have signed another operation under this number, and get its reply.
                 reading = reading.filter(read -> honest);
                 endRead(reply);
@@ -489,7 +507,7 @@ final class SimClient {
 
     private void endIfDone() {
         if (isDone()) {
-            world.done(role.node());
+            onDone.run();
         }
     }
 

@@ -27,7 +27,7 @@ final class SimClients {
         RandomStream random = group.random("client " + node);
         Actor actor = group.session().actor(number, random);
         SimClient client = new SimClient(
-                new ClientEnvironment(group, group.log(), notDone), new SimClient.Role(node, identity, actor, random), pace);
+                group, new SimClient.Role(node, identity, actor, random), pace, () -> notDone.remove(node));
         nodes.put(identity.id(), node);
         clients.add(client);
         group.network().attach(client::receive);

@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
@@ -18,6 +16,14 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Failed;
+import org.kingcobra.sim.check.SimEvent.ReceivedFromFaulty;
+import org.kingcobra.sim.check.SimEvent.Restarted;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.VersionMissing;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.EventQueue;
@@ -105,7 +111,7 @@ final class SimGroup {
             return;
         }
         if (isFaulty(from)) {
-            log.tell(observer -> observer.heardFromFaulty(nowMicros(), replicaId, from, message));
+            publish(new ReceivedFromFaulty(nowMicros(), replicaId, from, message));
         }
         replicas.get(replicaId).receive(from, message);
     }
@@ -134,7 +140,7 @@ final class SimGroup {
     /** An old release may lack a version. Any other misfit shows a change without a version, or services that are not deterministic. */
     private void stopUnfit(int replicaId, SimReplica replica, UnfitServicesException unfit) {
         if (isUpgraded() && unfit.lacksVersion() && !machines.isUpgraded(replicaId)) {
-            log.tell(observer -> observer.lackedVersion(nowMicros(), replicaId));
+            publish(new VersionMissing(nowMicros(), replicaId));
         } else if (isUpgraded() && !isByzantine(replicaId)) {
             violate(Violation.ofUnfitRelease(nowMicros(), replicaId, replica.executed(), unfit.getMessage()));
         } else if (!isByzantine(replicaId)) {
@@ -148,7 +154,7 @@ final class SimGroup {
 
     private void stop(int replicaId, SimReplica replica, String bug) {
         replica.crash();
-        log.tell(observer -> observer.broken(nowMicros(), replicaId, bug));
+        publish(new Failed(nowMicros(), replicaId, bug));
     }
 
     void observe(Observer observer) {
@@ -277,7 +283,7 @@ final class SimGroup {
             if (shape.deployment().forgets() && machines.isOn(replicaId)) {
                 faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
             }
-            log.crashed(replicaId);
+            publish(new Crashed(nowMicros(), replicaId));
         }
     }
 
@@ -301,7 +307,7 @@ final class SimGroup {
             boots.ifPresent(polled -> polled.loseFolder(replicaId));
         }
         boots.ifPresentOrElse(polled -> polled.start(replicaId), () -> startReplica(replicaId));
-        log.tell(observer -> observer.restarted(nowMicros(), replicaId, found));
+        publish(new Restarted(nowMicros(), replicaId, found));
     }
 
     /** Whether the seat will never be judged, whatever happens. */
@@ -405,7 +411,7 @@ final class SimGroup {
         if (isReplica(from)) {
             replicas.get(from).costs().sent(message);
         }
-        log.sent(from, to, message);
+        publish(new Sent(nowMicros(), from, to, message));
         afterSending.accept(from, message);
         network.send(from, to, message);
     }
@@ -423,19 +429,31 @@ final class SimGroup {
         send(from, client, new SimMessage.Answer(reply));
     }
 
-    void executed(int replicaId, DecidedBatch batch, Execution execution) {
-        if (!faulty.isByzantine(replicaId)) {
-            highestExecuted = Math.max(highestExecuted, batch.sequence());
-        }
-        log.executed(replicaId, batch, execution);
-    }
-
-    RunLog log() {
-        return log;
-    }
+    void executed(Executed event) {
+if (!faulty.isByzantine(event.replicaId())) {
+highestExecuted = Math.max(highestExecuted, event.sequence());
+}
+publish(event);
+}
 
     /** Something that those who watch are to know, and that changes nothing. */
-    void tell(Consumer<Observer> event) {
-        log.tell(event);
+    void publish(SimEvent event) {
+log.publish(event);
+}
+
+/** The number with which a client may go on that has nothing on its way, as replicas tell it. */
+    long freshOperation(ClientId client) {
+        long fresh = 1;
+        for (int replicaId = 0; replicaId < replicaCount(); replicaId++) {
+            if (!isFaulty(replicaId)) {
+                fresh = Math.max(
+                        fresh,
+                        replicas.get(replicaId)
+                                .host()
+                                .map(host -> host.firstFreeOperation(client))
+                                .orElse(1L));
+            }
+        }
+        return fresh;
     }
 }

@@ -14,14 +14,15 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
@@ -84,16 +85,18 @@ final class SimOperator implements Observer, OperatorScript {
     }
 
     @Override
-    public void reported(long atMicros, int replicaId, Evidence evidence) {
-        int accused = evidence.accused();
-        if (isLooking && group.identities().proves(evidence) && convicted.add(accused)) {
+public void on(SimEvent event) {
+if (event instanceof Reported reported) {
+int accused = reported.evidence().accused();
+        if (isLooking && group.identities().proves(reported.evidence()) && convicted.add(accused)) {
             changes.addFirst(() -> {
                 if (newest().votes(accused) && replace(accused)) {
                     then(() -> group.reach(Mark.CONVICTED_REPLICA_REPLACED));
                 }
             });
         }
-    }
+}
+}
 
     private Configuration newest() {
         return group.identities().membership().chain().newest();
@@ -185,7 +188,7 @@ final class SimOperator implements Observer, OperatorScript {
             ByteString bytes = new EnvelopeSigner(group.identities().groupId(), authority)
                     .sign(operation, operation, List.of(new RequestedOperation(AuthorityCommands.TAG, payload)));
             sent = group.identities().envelopes().check(bytes).toOptional();
-            group.tell(watcher -> watcher.asked(new Check.Signed(group.nowMicros(), node, sent.orElseThrow(), false)));
+            group.publish(new Signed(group.nowMicros(), node, sent.orElseThrow(), false));
         }
         group.broadcast(node, new SimMessage.Request(sent.orElseThrow().bytes()));
     }

@@ -3,31 +3,52 @@ package org.kingcobra.sim.internal.group;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
+import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Check.Judged;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Diverged;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Judged;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.RequestArrived;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.check.SimEvent.StateHashed;
+import org.kingcobra.sim.check.SimEvent.Suspected;
+import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.kernel.SimClock;
@@ -99,13 +120,10 @@ final class SimReplica {
                 group.settings(),
                 TRANSFER,
                 () -> group.newHost(mounts),
-                host -> new ObservedValidation(new BatchValidation(group.identities().envelopes(), host), this::judged));
+                host -> new ObservedValidation(new BatchValidation(group.identities().envelopes(), host)));
     }
 
-    private void judged(Batch batch, long sequence, Verdict verdict) {
-        group.tell(
-                watcher -> watcher.judged(new Judged(group.nowMicros(), replicaId, sequence, batch.digest(), verdict)));
-    }
+
 
     private ReplicaNode node() {
         return node.orElseThrow();
@@ -147,9 +165,8 @@ final class SimReplica {
             runs++;
             latestIncarnation = start.get().incarnation().nonce();
             wakeAtMicros = Long.MAX_VALUE;
-            group.tell(watcher ->
-                    watcher.began(group.nowMicros(), replicaId, start.get().incarnation()));
-            node = Optional.of(new ReplicaNode(parts, new SimReplicaIo(group, this, replicaId, runs), start.get()));
+            group.publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
+            node = Optional.of(new ReplicaNode(parts, new Io(), start.get()));
             isTickDue = false;
             highestAccepted = 0;
             replies.restart();
@@ -273,7 +290,7 @@ final class SimReplica {
         } else if (message instanceof SimMessage.Request request
                 && !replies.router().onRequest(request.bytes())) {
 
-            group.tell(watcher -> watcher.arrived(replicaId, request.bytes()));
+            group.publish(new RequestArrived(group.nowMicros(), replicaId, request.bytes()));
             Admission admission = node().submit(request.bytes(), clock.nowMicros());
             validation
                     .answerToSpent(request.bytes(), admission)
@@ -353,16 +370,14 @@ final class SimReplica {
     }
 
     /** A command of its own reaches it like a client's. */
-    void submitOwn(ByteString envelope) {
+    private void submitOwn(ByteString envelope) {
         happen((running, now) -> {
-            group.tell(watcher -> watcher.arrived(replicaId, envelope));
+            group.publish(new RequestArrived(group.nowMicros(), replicaId, envelope));
             running.submit(envelope, now);
         });
     }
 
-    void accepted(long sequence) {
-        highestAccepted = Math.max(highestAccepted, sequence);
-    }
+
 
     /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
     void answersRead(ReadMark mark) {
@@ -374,39 +389,206 @@ final class SimReplica {
         }
     }
 
-    boolean isIn(long run) {
-        return run == runs;
-    }
 
-    void send(int to, SimMessage message) {
-        outbox.send(to, message);
-    }
 
-    void answer(DecidedBatch batch, Execution execution) {
-        replies.answer(batch, execution);
-    }
 
-    void sync(long position, Runnable onDisk) {
-        long run = runs;
-        disk.sync(() -> {
-            onDisk.run();
-            if (run == runs) {
-                syncsInInbox++;
-                happen((running, now) -> {
-                    syncsInInbox--;
-                    running.synced(position, now);
-                    reportUsage();
-                });
-            }
-        });
-    }
+
+
+
+
 
     /** The replica deletes files when it learns of a sync. So its usage is compared only once it knows what its disk knows. */
     private void reportUsage() {
         if (isUsageDue && syncsInInbox == 0) {
             isUsageDue = false;
             node.ifPresent(
-                    running -> group.tell(watcher -> watcher.held(group.nowMicros(), replicaId, running.holdings())));
+                    running -> group.publish(new UsageSampled(group.nowMicros(), replicaId, running.holdings())));
         }
     }
+
+/** The effects of one run of the replica's process. After a crash they are dropped. */
+private final class Io implements ReplicaIo {
+private final long run = runs;
+private Optional<SimMessage.Ordering> latest = Optional.empty();
+private boolean hasSynced;
+
+    /** It may crash in the middle of what it does. */
+    private boolean isAlive() {
+        return run == runs;
+    }
+
+    @Override
+    public void sync(long position) {
+        if (isAlive()) {
+            disk.sync(() -> {
+hasSynced = true;
+if (isAlive()) {
+syncsInInbox++;
+happen((running, now) -> {
+syncsInInbox--;
+running.synced(position, now);
+reportUsage();
+});
+}
+});
+        }
+    }
+
+    @Override
+    public void send(int to, Message message) {
+        if (isAlive()) {
+            if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
+                group.violate(new Violation("I15", group.nowMicros(), replicaId, 0, "it votes before its first sync"));
+            }
+            if (message instanceof Message.VoteMessage cast
+                    && cast.vote().kind() == SignedKind.ACCEPT
+                    && cast.vote().replica() == replicaId) {
+                highestAccepted = Math.max(highestAccepted, cast.vote().slot().sequence());
+            }
+            outbox.send(to, wrapped(message));
+        }
+    }
+
+    /** What goes to several peers is one message. */
+    private SimMessage wrapped(Message message) {
+        if (latest.isEmpty() || latest.get().message() != message) {
+            latest = Optional.of(new SimMessage.Ordering(message));
+        }
+        return latest.get();
+    }
+
+    @Override
+    public void send(int to, TransferMessage message) {
+        if (isAlive()) {
+            outbox.send(to, new SimMessage.Transfer(message));
+        }
+    }
+
+    @Override
+    public void executed(DecidedBatch batch, Execution execution) {
+        if (isAlive()) {
+            BatchExecutor host = node().host();
+group.machines().verify(replicaId, host.configurations());
+group.identities().learn(host.newestMembership());
+            costs.executed(batch.envelopes(), execution);
+            group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, host));
+            replies.answer(batch, execution);
+        }
+    }
+
+    @Override
+    public void restored(BatchExecutor state) {
+        if (isAlive()) {
+            group.publish(new Restored(group.nowMicros(), replicaId, state.sequence(), state.chainHead()));
+        }
+    }
+
+    @Override
+    public void reached(long sequence, Digest state) {
+        if (isAlive()) {
+            group.publish(new StateHashed(group.nowMicros(), replicaId, sequence, state));
+        }
+    }
+
+    @Override
+    public void stable(long sequence) {
+        if (isAlive()) {
+            group.publish(new CheckpointStable(group.nowMicros(), replicaId, sequence));
+        }
+    }
+
+    @Override
+    public void report(Evidence evidence) {
+        if (isAlive()) {
+            group.publish(new Reported(group.nowMicros(), replicaId, evidence));
+        }
+    }
+
+    @Override
+    public void suspect(int replica, String why) {
+        if (isAlive()) {
+            group.publish(new Suspected(group.nowMicros(), replicaId, replica, why));
+        }
+    }
+
+    @Override
+    public void diverged(long sequence) {
+        if (isAlive()) {
+            group.publish(new Diverged(group.nowMicros(), replicaId, sequence));
+        }
+    }
+
+    @Override
+    public void rejoin(ByteString command, long operation) {
+        ByteString envelope = new EnvelopeSigner(
+                        group.identities().groupId(), group.identities().replica(replicaId))
+                .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
+        if (isAlive()) {
+            group.broadcast(replicaId, new SimMessage.Request(envelope));
+            if (group.deployment().reconfigures() || group.isUpgraded() || takesPart()) {
+                submitOwn(envelope);
+            }
+        }
+    }
+
+    @Override
+    public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
+        if (isAlive()) {
+            group.machines().verifyLearnt(replicaId, chain);
+            group.machines().configured(replicaId, peers);
+        }
+    }
+
+    @Override
+    public void retired() {
+        group.after(0, () -> {
+            if (isAlive()) {
+                group.machines().switchOff(replicaId);
+            }
+        });
+    }
+}
+
+
+/** The replica's rules for batches, which publish each verdict. */
+private final class ObservedValidation implements Validation {
+private final Validation rules;
+
+ObservedValidation(Validation rules) {
+this.rules = rules;
+}
+
+    @Override
+    public Verdict judge(Batch batch, long sequence) {
+        Verdict verdict = rules.judge(batch, sequence);
+        group.publish(new Judged(group.nowMicros(), replicaId, sequence, batch.digest(), verdict));
+        return verdict;
+    }
+
+    @Override
+    public boolean isWithinSize(ByteString envelope) {
+        return rules.isWithinSize(envelope);
+    }
+
+    @Override
+    public int forgedEnvelope(Batch batch) {
+        return rules.forgedEnvelope(batch);
+    }
+
+    @Override
+    public Batch proposable(Batch envelopes) {
+        return rules.proposable(envelopes);
+    }
+
+    @Override
+    public Applicant admits(ByteString envelope, Digest digest) {
+        return rules.admits(envelope, digest);
+    }
+
+    @Override
+    public boolean isSpent(ByteString envelope, Digest digest) {
+        return rules.isSpent(envelope, digest);
+    }
+}
+
 }

@@ -12,16 +12,17 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ServiceStatus;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.check.SimEvent.VersionMissing;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -153,11 +154,11 @@ final class SimUpgrade implements Observer, OperatorScript {
                 .toList();
         ByteString bytes = new EnvelopeSigner(group.identities().groupId(), authority).sign(operation, operation, orders);
         int node = group.replicaCount();
-        group.tell(watcher -> watcher.asked(new Check.Signed(
+        group.publish(new Signed(
                 group.nowMicros(),
                 node,
                 group.identities().envelopes().check(bytes).toOptional().orElseThrow(),
-                false)));
+                false));
         group.broadcast(node, new SimMessage.Request(bytes));
         return true;
     }
@@ -213,7 +214,16 @@ final class SimUpgrade implements Observer, OperatorScript {
     }
 
     @Override
-    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
+public void on(SimEvent event) {
+if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof VersionMissing missing) {
+onVersionMissing(missing);
+}
+}
+
+private void onExecuted(Executed event) {
+int replicaId = event.replicaId();
         if (group.isByzantine(replicaId)) {
             return;
         }
@@ -222,7 +232,7 @@ final class SimUpgrade implements Observer, OperatorScript {
             if (first.stream()
                     .noneMatch(old -> old.tag() == service.tag() && old.newestVersion() >= service.versionInForce())) {
                 hasSwitched = true;
-                judge(replicaId, batch.sequence(), host.configuration(), service);
+                judge(replicaId, event.sequence(), host.configuration(), service);
             }
         }
     }
@@ -246,9 +256,8 @@ final class SimUpgrade implements Observer, OperatorScript {
         }
     }
 
-    @Override
-    public void lackedVersion(long atMicros, int replicaId) {
-        stopped.set(replicaId);
+    private void onVersionMissing(VersionMissing event) {
+        stopped.set(event.replicaId());
         group.reach(Mark.STOPPED_WITHOUT_VERSION);
     }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -15,12 +16,12 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 final class TopicReceiver {
     private record Place(String topic, long number) {}
 
-    private final ClientEnvironment world;
+    private final Supplier<ReplyCollector> collectors;
     private final Map<Place, ReplyCollector> told = new HashMap<>(); // never iterated
     private final Map<String, Long> latest = new HashMap<>(); // never iterated
 
-    TopicReceiver(ClientEnvironment world) {
-        this.world = world;
+    TopicReceiver(Supplier<ReplyCollector> collectors) {
+this.collectors = collectors;
     }
 
     /** The event that is to be believed now, if this completes one. */
@@ -32,7 +33,7 @@ final class TopicReceiver {
         }
         Place place = new Place(event.get().getTopic(), event.get().getNumber());
         ReplyCollector copies =
-                told.computeIfAbsent(place, any -> ReplyCollector.ofEvents(world::configuration, world::verify));
+                told.computeIfAbsent(place, any -> collectors.get());
         if (!copies.add(from, reply)) {
             return Optional.empty();
         }

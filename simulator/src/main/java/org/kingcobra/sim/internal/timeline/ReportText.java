@@ -56,12 +56,12 @@ public final class ReportText {
     /** What was violated first, in words. */
     public static String headline(SimReport report) {
         Violation first = report.violations().get(0);
-        return "violates " + first.invariant() + ", that " + first.broken();
+        return "violates " + first.label() + ": " + first.statement();
     }
 
     /** One violation, with names for its node and time. */
     public static String line(Violation violation, int replicas) {
-        return violation.invariant() + " at " + NodeNames.time(violation.atMicros()) + ", "
+        return violation.label() + " at " + NodeNames.time(violation.atMicros()) + ", "
                 + where(violation, replicas);
     }
 
@@ -120,7 +120,7 @@ public final class ReportText {
         Violation first = report.violations().get(0);
         Set<String> further = new LinkedHashSet<>();
         for (Violation violation : report.violations()) {
-            boolean isNew = further.add(violation.invariant());
+            boolean isNew = further.add(violation.label());
             if (isNew
                     && (violation.equals(first)
                             || (violation.invariant().equals("I17")
@@ -128,7 +128,7 @@ public final class ReportText {
                 lines.add(line(violation, replicas)).addAll(violation.details());
             }
         }
-        further.remove(first.invariant());
+        further.remove(first.label());
         if (!further.isEmpty()) {
             lines.add("then violated: " + String.join(", ", further));
         }

@@ -14,7 +14,6 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -23,11 +22,24 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Read;
-import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Diverged;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Failed;
+import org.kingcobra.sim.check.SimEvent.Healed;
+import org.kingcobra.sim.check.SimEvent.Read;
+import org.kingcobra.sim.check.SimEvent.ReceivedFromFaulty;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Restarted;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.check.SimEvent.Suspected;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
@@ -93,18 +105,8 @@ public final class Timeline implements Observer {
 
     private record Head(int replicaId, Digest digest) {}
 
-    @Override
-    public void sent(long atMicros, int from, int to, SimMessage message) {
-        if (message instanceof SimMessage.Ordering ordering) {
-            heard(atMicros, from, ordering.message());
-        }
-    }
 
-    /** What a faulty replica made of its words: only who hears it can tell. */
-    @Override
-    public void heardFromFaulty(long atMicros, int replicaId, int from, SimMessage message) {
-        sent(atMicros, from, replicaId, message);
-    }
+    
 
     private void proposes(long atMicros, int from, Vote vote, int envelopes) {
         String batch = envelopes == 0
@@ -137,12 +139,49 @@ public final class Timeline implements Observer {
     }
 
     @Override
-    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
-        Digest head = execution.chainHead();
+public void on(SimEvent event) {
+if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+heard(sent.atMicros(), sent.from(), ordering.message());
+} else if (event instanceof ReceivedFromFaulty forged && forged.message() instanceof SimMessage.Ordering ordering) {
+// Only the receiver knows what a faulty replica has really sent.
+heard(forged.atMicros(), forged.from(), ordering.message());
+} else if (event instanceof Executed executed) {
+onExecuted(executed);
+} else if (event instanceof Restored restored) {
+onRestored(restored);
+} else if (event instanceof Signed signed) {
+onSigned(signed);
+} else if (event instanceof Answered answered) {
+onAnswered(answered);
+} else if (event instanceof Read read) {
+onRead(read);
+} else if (event instanceof CheckpointStable stable) {
+        add(stable.atMicros(), stable.replicaId(), Kind.EXECUTES, "checkpoint " + stable.sequence() + " is stable");
+    } else if (event instanceof Diverged diverged) {
+        add(diverged.atMicros(), diverged.replicaId(), Kind.DIFFERS, "finds that it has diverged from a quorum after " + diverged.sequence());
+    } else if (event instanceof Suspected suspected) {
+        add(suspected.atMicros(), suspected.replicaId(), Kind.REPORTS, "suspects " + NodeNames.node(suspected.suspect(), replicas) + ": " + suspected.reason());
+    } else if (event instanceof Blamed blamed) {
+onBlamed(blamed);
+} else if (event instanceof Reported reported) {
+onReported(reported);
+} else if (event instanceof Failed failed) {
+        add(failed.atMicros(), failed.replicaId(), Kind.FAILS, "stops: " + failed.error());
+    } else if (event instanceof Crashed crashed) {
+        add(crashed.atMicros(), crashed.replicaId(), Kind.FAILS, "crashes");
+    } else if (event instanceof Restarted restarted) {
+        add(restarted.atMicros(), restarted.replicaId(), Kind.FAILS, "starts again, on its disk: " + NodeNames.words(restarted.disk()));
+    } else if (event instanceof Healed healed) {
+        healedMicros = healed.atMicros();
+    }
+}
+
+private void onExecuted(Executed event) {
+        Digest head = event.execution().chainHead();
         String what =
-                "executes " + batch.sequence() + " (" + batch.envelopes().size() + "), head " + head.abbreviated();
-        String events = heads.containsKey(batch.sequence()) ? "" : events(execution);
-        compared(new Moment(atMicros, replicaId, Kind.EXECUTES, what + events), batch.sequence(), head);
+                "executes " + event.sequence() + " (" + event.envelopes().size() + "), head " + head.abbreviated();
+        String events = heads.containsKey(event.sequence()) ? "" : events(event.execution());
+        compared(new Moment(event.atMicros(), event.replicaId(), Kind.EXECUTES, what + events), event.sequence(), head);
     }
 
     private String events(Execution execution) {
@@ -174,14 +213,12 @@ public final class Timeline implements Observer {
         add(moment.atMicros(), moment.node(), kind, moment.what() + unlike);
     }
 
-    @Override
-    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
-        String what = "takes over the state after " + sequence;
-        compared(new Moment(atMicros, replicaId, Kind.CATCHES_UP, what), sequence, chainHead);
+    private void onRestored(Restored event) {
+        String what = "takes over the state after " + event.sequence();
+        compared(new Moment(event.atMicros(), event.replicaId(), Kind.CATCHES_UP, what), event.sequence(), event.chainHead());
     }
 
-    @Override
-    public void asked(Signed event) {
+    private void onSigned(Signed event) {
         Envelope envelope = event.envelope();
         String which =
                 operations(envelope.firstOperation(), envelope.operations().size());
@@ -194,8 +231,7 @@ public final class Timeline implements Observer {
         add(event.atMicros(), event.node(), Kind.ASKS, what.toString());
     }
 
-    @Override
-    public void answered(Answered event, ByteString leaf) {
+    private void onAnswered(Answered event) {
         String which = operations(event.first().number(), event.replies().size());
         StringBuilder what = new StringBuilder("has the answer to " + which);
         for (int i = 0; i < event.replies().size(); i++) {
@@ -216,60 +252,37 @@ public final class Timeline implements Observer {
         return count == 1 ? "operation " + first : "operations " + first + " to " + (first + count - 1);
     }
 
-    @Override
-    public void read(Read event) {
+    private void onRead(Read event) {
         String what = "read outside the order, asked at " + NodeNames.time(event.askedMicros());
-        add(event.answeredMicros(), event.node(), Kind.ASKS, what + exchange(event.operation(), event.reply()));
+        add(event.atMicros(), event.node(), Kind.ASKS, what + exchange(event.operation(), event.reply()));
     }
 
-    @Override
-    public void stabilised(long atMicros, int replicaId, long sequence) {
-        add(atMicros, replicaId, Kind.EXECUTES, "checkpoint " + sequence + " is stable");
-    }
+    
 
-    @Override
-    public void diverged(long atMicros, int replicaId, long sequence) {
-        add(atMicros, replicaId, Kind.DIFFERS, "finds that it has diverged from a quorum after " + sequence);
-    }
+    
 
-    @Override
-    public void suspected(long atMicros, int replicaId, int suspect, String why) {
-        add(atMicros, replicaId, Kind.REPORTS, "suspects " + NodeNames.node(suspect, replicas) + ": " + why);
-    }
+    
 
-    @Override
-    public void blamed(long atMicros, int client, ReplicaFault fault) {
+    private void onBlamed(Blamed event) {
+ReplicaFault fault = event.fault();
         String what = "blames " + NodeNames.node(fault.replica(), replicas) + " for operation "
                 + fault.operation().orElseThrow().number() + ": " + NodeNames.words(fault.kind());
-        add(atMicros, client, Kind.REPORTS, what);
+        add(event.atMicros(), event.node(), Kind.REPORTS, what);
     }
 
-    @Override
-    public void reported(long atMicros, int replicaId, Evidence evidence) {
-        String against = NodeNames.node(evidence.accused(), replicas);
-        String deed = evidence instanceof Evidence.Equivocation ? "equivocation" : "forgery";
-        add(atMicros, replicaId, Kind.REPORTS, "holds proof of " + deed + " by " + against);
+    private void onReported(Reported event) {
+        String against = NodeNames.node(event.evidence().accused(), replicas);
+        String deed = event.evidence() instanceof Evidence.Equivocation ? "equivocation" : "forgery";
+        add(event.atMicros(), event.replicaId(), Kind.REPORTS, "holds proof of " + deed + " by " + against);
     }
 
-    @Override
-    public void broken(long atMicros, int replicaId, String what) {
-        add(atMicros, replicaId, Kind.FAILS, "stops: " + what);
-    }
+    
 
-    @Override
-    public void crashed(long atMicros, int replicaId) {
-        add(atMicros, replicaId, Kind.FAILS, "crashes");
-    }
+    
 
-    @Override
-    public void restarted(long atMicros, int replicaId, DiskOutcome found) {
-        add(atMicros, replicaId, Kind.FAILS, "starts again, on its disk: " + NodeNames.words(found));
-    }
+    
 
-    @Override
-    public void healed(long atMicros) {
-        healedMicros = atMicros;
-    }
+    
 
     /**
      * Something that a node did, or that was done to it.

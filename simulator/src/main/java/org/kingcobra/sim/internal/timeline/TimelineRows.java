@@ -57,7 +57,7 @@ final class TimelineRows {
                 violation.atMicros(),
                 violation.node(),
                 Kind.VIOLATES,
-                violation.invariant() + ", "
+                violation.label() + ", "
                         + ReportText.where(violation, report.scenario().replicas())
                         + violation.details().stream().map(line -> "\n" + line).collect(Collectors.joining()));
     }

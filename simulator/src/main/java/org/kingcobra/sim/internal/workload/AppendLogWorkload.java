@@ -13,68 +13,48 @@ import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Actor.Script;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** A list that grows; each answer is the place of a line and a digest of all before it. Its state is a user's state machine. */
-public final class AppendLogWorkload implements Workload {
+public final class AppendLogWorkload extends SingleServiceWorkload {
     private static final int LINE_BYTES_MAX = 200;
 
-    private final Size size;
 
     public AppendLogWorkload() {
         this(Size.USUAL);
     }
 
     private AppendLogWorkload(Size size) {
-        this.size = size;
+        super("append-log", 4, size);
     }
 
-    @Override
-    public String name() {
-        return "append-log";
-    }
-
-    @Override
-    public Size size() {
-        return size;
-    }
-
-    @Override
-    public int lots() {
-        return 4;
-    }
 
     @Override
     public Workload sized(Size other) {
         return new AppendLogWorkload(other);
     }
 
-    @Override
-    public Session begin(Setting setting) {
-        return new Session() {
+    
             @Override
-            public List<Mount> mounts() {
-                return List.of(Mount.of(Log::new));
+            Mount mount() {
+return Mount.of(Log::new);
             }
 
             @Override
-            public Actor actor(int client, RandomStream random) {
+            Actor actor(int client, RandomStream random) {
                 return new Script(
-                        size,
+                        size(),
                         random,
                         number -> TextOperations.operation(client + "." + number + "x".repeat(random.below(LINE_BYTES_MAX))));
             }
 
             @Override
-            public Model model() {
+            Model model() {
                 List<Digest> chain = new ArrayList<>(List.of(Digest.ZERO));
                 return (service, command) -> Optional.of(modelled(chain, command));
             }
-        };
-    }
+        
 
     /** @param chain for each number of lines the digest of so many */
     private static Reply modelled(List<Digest> chain, Ordered command) {

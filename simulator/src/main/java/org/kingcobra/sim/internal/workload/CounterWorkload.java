@@ -15,40 +15,23 @@ import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Actor.Script;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** One number that everybody adds to: whatever is executed twice, left out or in another order shows in the next answer. */
-public final class CounterWorkload implements Workload {
+public final class CounterWorkload extends SingleServiceWorkload {
     private static final int STEP_MAX = 9;
     private static final int ONE_IN_REFUSED = 8;
 
-    private final Size size;
 
     public CounterWorkload() {
         this(Size.USUAL);
     }
 
     private CounterWorkload(Size size) {
-        this.size = size;
+        super("counter", 4, size);
     }
 
-    @Override
-    public String name() {
-        return "counter";
-    }
-
-    @Override
-    public Size size() {
-        return size;
-    }
-
-    @Override
-    public int lots() {
-        return 4;
-    }
 
     /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
     @Override
@@ -61,28 +44,23 @@ public final class CounterWorkload implements Workload {
         return new CounterWorkload(other);
     }
 
-    @Override
-    public Session begin(Setting setting) {
-        return new Counting();
-    }
-
-    private final class Counting implements Session {
+    
         @Override
-        public List<Mount> mounts() {
-            return List.of(new Mount(TextOperations.TAG, "counter", CounterWorkload::service));
+        Mount mount() {
+return new Mount(TextOperations.TAG, "counter", CounterWorkload::service);
         }
 
         @Override
-        public Actor actor(int client, RandomStream random) {
-            return new Script(size, random, number -> TextOperations.operation(words(random)));
+        Actor actor(int client, RandomStream random) {
+            return new Script(size(), random, number -> TextOperations.operation(words(random)));
         }
 
         @Override
-        public Model model() {
+        Model model() {
             long[] count = {0};
             return (service, command) -> Optional.of(modelled(count, command));
         }
-    }
+    
 
     private static String words(RandomStream random) {
         return (random.below(ONE_IN_REFUSED) == 0 ? "try " : "add ") + (1 + random.below(STEP_MAX));

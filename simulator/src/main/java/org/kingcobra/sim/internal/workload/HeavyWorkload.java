@@ -14,8 +14,6 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
@@ -23,7 +21,7 @@ import org.kingcobra.sim.workload.Workload;
  * Honest clients with expensive or large envelopes, beside one with cheap ones. A command names the steps that it costs, and is
  * answered with the number of commands so far.
  */
-public final class HeavyWorkload implements Workload {
+public final class HeavyWorkload extends SingleServiceWorkload {
     /** From 1 ms to 30 ms. The last is most of a batch. */
     private static final List<Long> STEPS = List.of(50_000L, 500_000L, 1_500_000L, 1_500_000L);
 
@@ -36,30 +34,15 @@ public final class HeavyWorkload implements Workload {
     /** The steps stand in so many bytes at the start of a command. */
     private static final int HEADER_BYTES = 12;
 
-    private final Size size;
 
     public HeavyWorkload() {
         this(Size.USUAL);
     }
 
     private HeavyWorkload(Size size) {
-        this.size = size;
+        super("heavy", 2, size);
     }
 
-    @Override
-    public String name() {
-        return "heavy";
-    }
-
-    @Override
-    public Size size() {
-        return size;
-    }
-
-    @Override
-    public int lots() {
-        return 2;
-    }
 
     @Override
     public boolean isHeavy() {
@@ -71,25 +54,22 @@ public final class HeavyWorkload implements Workload {
         return new HeavyWorkload(other);
     }
 
-    @Override
-    public Session begin(Setting setting) {
-        return new Session() {
+    
             @Override
-            public List<Mount> mounts() {
-                return List.of(new Mount(TextOperations.TAG, "heavy", HeavyWorkload::service));
+            Mount mount() {
+return new Mount(TextOperations.TAG, "heavy", HeavyWorkload::service);
             }
 
             @Override
-            public Actor actor(int client, RandomStream random) {
-                return client == 0 && size.clients() > 1 ? script(size, random, 0, 0) : heavyActor(random);
+            Actor actor(int client, RandomStream random) {
+                return client == 0 && size().clients() > 1 ? script(size(), random, 0, 0) : heavyActor(random);
             }
 
             @Override
-            public Model model() {
+            Model model() {
                 return new Counting();
             }
-        };
-    }
+        
 
     private static final class Counting implements Model {
         private long count;
@@ -108,12 +88,12 @@ public final class HeavyWorkload implements Workload {
     /** An expensive client may put all its operations into one envelope, which then takes many batches. */
     private Actor heavyActor(RandomStream random) {
         if (random.below(4) == 0) {
-            int operations = Math.min(size.operations(), LARGE_OPERATIONS);
-            Size few = new Size(size.clients(), operations, LARGE_OPERATIONS_TOGETHER);
+            int operations = Math.min(size().operations(), LARGE_OPERATIONS);
+            Size few = new Size(size().clients(), operations, LARGE_OPERATIONS_TOGETHER);
             return script(few, random, 0, random.pick(PADDING_BYTES));
         }
-        int together = random.below(3) == 0 ? size.together() : Math.max(1, size.operations());
-        return script(new Size(size.clients(), size.operations(), together), random, random.pick(STEPS), 0);
+        int together = random.below(3) == 0 ? size().together() : Math.max(1, size().operations());
+        return script(new Size(size().clients(), size().operations(), together), random, random.pick(STEPS), 0);
     }
 
     private static Actor script(Size size, RandomStream random, long steps, int paddingBytes) {

@@ -14,6 +14,11 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Read;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.Linearizability;
@@ -49,7 +54,19 @@ final class LinearRegisters implements Check {
     }
 
     @Override
-    public void signed(Signed event) {
+public void on(SimEvent event) {
+if (event instanceof Signed signed) {
+onSigned(signed);
+} else if (event instanceof Answered answered) {
+onAnswered(answered);
+} else if (event instanceof Read read) {
+onRead(read);
+} else if (event instanceof RunEnded ended) {
+onRunEnded(ended);
+}
+}
+
+private void onSigned(Signed event) {
         Envelope envelope = event.envelope();
         for (int i = 0; i < envelope.operations().size(); i++) {
             RequestedOperation operation = envelope.operations().get(i);
@@ -60,8 +77,7 @@ final class LinearRegisters implements Check {
         }
     }
 
-    @Override
-    public void answered(Answered event) {
+    private void onAnswered(Answered event) {
         for (int i = 0; i < event.replies().size(); i++) {
             OperationId id = event.operation(i);
             answers.put(
@@ -71,17 +87,15 @@ final class LinearRegisters implements Check {
         }
     }
 
-    @Override
-    public void read(Read event) {
+    private void onRead(Read event) {
         history.add(new Operation<>(
                 event.askedMicros(),
-                event.answeredMicros(),
+                event.atMicros(),
                 OrderedRegister.Input.unordered(event.operation().payload()),
                 Optional.of(event.reply())));
     }
 
-    @Override
-    public void ended(Ending event) {
+    private void onRunEnded(RunEnded event) {
         if (!findings.list().isEmpty()) {
             return; // the order itself is in doubt
         }

@@ -23,37 +23,20 @@ import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.workload.LinearRegisters.Register;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** A few registers that are read, in order and outside it, written and compared-and-set; its history is judged by the search for a linear order. */
-public final class RegisterWorkload implements Workload {
-    private final Size size;
+public final class RegisterWorkload extends SingleServiceWorkload {
 
     public RegisterWorkload() {
         this(Size.USUAL);
     }
 
     private RegisterWorkload(Size size) {
-        this.size = size;
+        super("register", 4, size);
     }
 
-    @Override
-    public String name() {
-        return "register";
-    }
-
-    @Override
-    public Size size() {
-        return size;
-    }
-
-    @Override
-    public int lots() {
-        return 4;
-    }
 
     /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
     @Override
@@ -66,21 +49,19 @@ public final class RegisterWorkload implements Workload {
         return new RegisterWorkload(other);
     }
 
-    @Override
-    public Session begin(Setting setting) {
-        return new Session() {
+    
             @Override
-            public List<Mount> mounts() {
-                return List.of(new Mount(TextOperations.TAG, "register", RegisterService::new));
+            Mount mount() {
+return new Mount(TextOperations.TAG, "register", RegisterService::new);
             }
 
             @Override
-            public Actor actor(int client, RandomStream random) {
-                return new RegisterActor(size, random);
+            Actor actor(int client, RandomStream random) {
+                return new RegisterActor(size(), random);
             }
 
             @Override
-            public Model model() {
+            Model model() {
                 TreeMap<String, String> values = new TreeMap<>();
                 return (service, command) -> {
                     List<String> words = TextOperations.words(command);
@@ -94,11 +75,10 @@ public final class RegisterWorkload implements Workload {
             }
 
             @Override
-            public List<Check> invariants(Violations findings, Order order) {
+            List<Check> invariants(Violations findings, Order order) {
                 return List.of(new LinearRegisters(findings, order));
             }
-        };
-    }
+        
 
     /** Asks registers, half of the time outside the order. */
     static final class RegisterActor implements Actor {

@@ -22,6 +22,7 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
@@ -158,14 +159,13 @@ public final class UpgradeWorkload implements Workload {
 
         @Override
         public List<Check> invariants(Violations findings, Model.Order order) {
-            return List.of(new Check() {
-                @Override
-                public void executed(Executed event) {
-                    for (ServiceStatus service : event.host().services()) {
+            return List.of(event -> {
+if (event instanceof Executed executed) {
+for (ServiceStatus service : executed.host().services()) {
                         versionsOf(service.tag()).putIfAbsent(service.sinceSequence(), service.versionInForce());
                     }
-                }
-            });
+}
+});
         }
 
         private NavigableMap<Long, Integer> versionsOf(int tag) {

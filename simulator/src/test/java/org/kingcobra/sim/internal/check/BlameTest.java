@@ -11,8 +11,9 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Check.Answered;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.ReplyReceived;
 
 /** I11: whom a client must blame. The faulty replica's signature counts; that of one of four says nothing of the truth. */
 class BlameTest {
@@ -34,7 +35,7 @@ class BlameTest {
     }
 
     private void tell(int replica, SignedReply reply) {
-        fixture.checks.told(new Check.Told(fixture.nowMicros, CLIENT, replica, new OperationId(fixture.alice.id(), 1), reply));
+        fixture.checks.on(new ReplyReceived(fixture.nowMicros, CLIENT, replica, new OperationId(fixture.alice.id(), 1), reply));
     }
 
     private void tell(int replica, long sequence, String leaf) {
@@ -43,14 +44,12 @@ class BlameTest {
 
     private void believe() {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
-        fixture.checks.answered(
-                new Answered(fixture.nowMicros, CLIENT, new OperationId(fixture.alice.id(), 1), List.of(Reply.DONE)));
+        fixture.checks.on(new Answered(fixture.nowMicros, CLIENT, new OperationId(fixture.alice.id(), 1), List.of(Reply.DONE), ByteString.EMPTY));
     }
 
     private void blame(int replica) {
         OperationId operation = new OperationId(fixture.alice.id(), 1);
-        fixture.checks.blamed(
-                fixture.nowMicros,
+        fixture.checks.on(new Blamed(fixture.nowMicros,
                 CLIENT,
                 new ReplicaFault(
                         ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
@@ -58,7 +57,7 @@ class BlameTest {
                         operation,
                         ByteString.EMPTY,
                         List.of(),
-                        Reply.DONE));
+                        Reply.DONE)));
     }
 
     private boolean isOwed() {

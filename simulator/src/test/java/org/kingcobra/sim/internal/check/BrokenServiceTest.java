@@ -17,6 +17,7 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent.Diverged;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.report.Mark;
@@ -97,12 +98,11 @@ class BrokenServiceTest {
     void aReplicaThatAServiceHasMadeDivergeIsGivenTheStateOfTheOthers() {
         int third = 3; // one machine is made first, for the model
         List<Integer> diverged = new ArrayList<>();
-        SimReport report = run(counter -> new Slip(counter.incrementAndGet() == third), new Observer() {
-            @Override
-            public void diverged(long atMicros, int replicaId, long sequence) {
-                diverged.add(replicaId);
-            }
-        });
+        SimReport report = run(counter -> new Slip(counter.incrementAndGet() == third), event -> {
+if (event instanceof Diverged divergedEvent) {
+diverged.add(divergedEvent.replicaId());
+}
+});
         assertEquals(
                 "I1",
                 report.violations().get(0).invariant(),
@@ -148,13 +148,12 @@ class BrokenServiceTest {
     }
 
     private static SimReport run(Factory factory) {
-        return run(factory, new Observer() {});
+        return run(factory, event -> {});
     }
 
     private static SimReport run(Factory factory, Observer watcher) {
         AtomicInteger instances = new AtomicInteger();
-        Scenario scenario = new Scenario(
-                4, 1, "broken", SETTINGS, new ClientLoad(1, 20, 1, 1_000), 100_000, false, new FaultPlan(List.of()));
+        Scenario scenario = Scenario.builder().replicas(4).seed(1).workload("broken").settings(SETTINGS).load(new ClientLoad(1, 20, 1, 1_000)).healAtMicros(100_000).plan(new FaultPlan(List.of())).build();
         return Simulation.run(
                 scenario,
                 new StateMachineWorkload(

@@ -24,6 +24,7 @@ import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
@@ -34,16 +35,19 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.sim.check.Check.Ending;
-import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Check.Signed;
-import org.kingcobra.sim.check.Check.Standing;
 import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.ReceivedFromFaulty;
+import org.kingcobra.sim.check.SimEvent.ReplicaState;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.RunContext.ReplicaView;
 import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.internal.kernel.SimDisk;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Four hosts of a counter, of which the last misbehaves, and two clients; histories are told to the checks by hand. */
@@ -144,7 +148,7 @@ final class CheckFixture {
         ByteString bytes = secretly(client, first, count);
         Envelope envelope = new Envelope(
                 bytes, Digest.of(bytes), ClientInstance.sole(client.id()), first, first, operations(count));
-        checks.signed(new Signed(nowMicros, 4, envelope, true));
+        checks.on(new Signed(nowMicros, 4, envelope, true));
         return bytes;
     }
 
@@ -168,7 +172,7 @@ final class CheckFixture {
                 .map(ByteString::toByteArray)
                 .map(UnsafeByteOperations::unsafeWrap)
                 .toList();
-        checks.executed(new Executed(nowMicros, replicaId, copied, execution, hosts.get(replicaId)));
+        checks.on(new Executed(nowMicros, replicaId, copied, execution, hosts.get(replicaId)));
     }
 
     /** What a host would say had it come to other leaves. */
@@ -187,10 +191,10 @@ final class CheckFixture {
     }
 
     List<Violation> end() {
-        List<Standing> standings = IntStream.range(0, hosts.size())
-                .mapToObj(replicaId -> new Standing(replicaId, Optional.of(hosts.get(replicaId)), true))
+        List<ReplicaState> standings = IntStream.range(0, hosts.size())
+                .mapToObj(replicaId -> new ReplicaState(replicaId, Optional.of(hosts.get(replicaId)), true))
                 .toList();
-        checks.ended(new Ending(nowMicros, standings, List.of()));
+        checks.on(new RunEnded(nowMicros, standings, List.of()));
         return checks.violations();
     }
 
@@ -260,5 +264,13 @@ final class CheckFixture {
     Vote vote(int replicaId, SignedKind kind, String value) {
         Digest digest = Digest.of(ByteString.copyFromUtf8(value));
         return membership.sign(replicaId, replicas.get(replicaId), kind, SLOT, digest);
+    }
+
+    void sent(long atMicros, int from, Message message) {
+        checks.on(new Sent(atMicros, from, (from + 1) % replicas.size(), new SimMessage.Ordering(message)));
+    }
+
+    void receivedFromFaulty(long atMicros, int replicaId, Message message) {
+        checks.on(new ReceivedFromFaulty(atMicros, replicaId, FAULTY, new SimMessage.Ordering(message)));
     }
 }

@@ -29,10 +29,17 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Ending;
-import org.kingcobra.sim.check.Check.Restored;
-import org.kingcobra.sim.check.Check.Unanswered;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Diverged;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.check.SimEvent.Suspected;
+import org.kingcobra.sim.check.SimEvent.Unanswered;
+import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.StateComparison.Determinism;
@@ -43,7 +50,7 @@ class ChecksTest {
 
     private void answer(Identity client, long first, String... results) {
         List<Reply> replies = List.of(results).stream().map(Reply::done).toList();
-        fixture.checks.answered(new Answered(fixture.nowMicros, 4, new OperationId(client.id(), first), replies));
+        fixture.checks.on(new Answered(fixture.nowMicros, 4, new OperationId(client.id(), first), replies, ByteString.EMPTY));
     }
 
     private static ByteString leaf(Execution execution, int index) {
@@ -63,7 +70,7 @@ class ChecksTest {
         fixture.executeEverywhere(first, again); // a copy of the first changes nothing
         fixture.nowMicros = 30;
         answer(fixture.alice, 3, "4");
-        fixture.checks.held(30, 0, new ResourceUsage(16, 20, 3));
+        fixture.checks.on(new UsageSampled(30, 0, new ResourceUsage(16, 20, 3)));
         fixture.expect();
     }
 
@@ -85,7 +92,7 @@ class ChecksTest {
     @Test
     void aReplicaThatTakesOverAStateOfNobodyDisagrees() {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
-        fixture.checks.restored(new Restored(5, 1, 1, Digest.ZERO));
+        fixture.checks.on(new Restored(5, 1, 1, Digest.ZERO));
         fixture.expect("I1");
     }
 
@@ -178,16 +185,16 @@ class ChecksTest {
 
     @Test
     void anOperationThatDoesNotEndIsFound() {
-        fixture.checks.ended(new Ending(99, List.of(), List.of(new Unanswered(4, 3, 7))));
+        fixture.checks.on(new RunEnded(99, List.of(), List.of(new Unanswered(4, 3, 7))));
         assertEquals(
-                "I9 at 99 us, node 4: operation 3 has waited since 7 us and everything is healed",
+                "I9 liveness at 99 us, node 4: operation 3 has waited since 7 us and everything is healed",
                 fixture.checks.violations().get(0).toString());
     }
 
     @Test
     void evidenceAgainstACorrectReplicaIsFound() {
         Vote one = fixture.vote(1, SignedKind.WRITE, "a");
-        fixture.checks.reported(1, 0, new Evidence.Equivocation(one, fixture.vote(1, SignedKind.WRITE, "b")));
+        fixture.checks.on(new Reported(1, 0, new Evidence.Equivocation(one, fixture.vote(1, SignedKind.WRITE, "b"))));
         fixture.expect("I10");
     }
 
@@ -204,16 +211,16 @@ class ChecksTest {
         List<Message> pair = List.of(
                 new Message.VoteMessage(fixture.vote(1, SignedKind.ACCEPT, "a")),
                 new Message.StopData(new Message.SignedStopData(later, body)));
-        fixture.checks.said(1, 1, pair.get(isAcceptFirst ? 0 : 1));
+        fixture.sent(1, 1, pair.get(isAcceptFirst ? 0 : 1));
         assertFalse(CheckFixture.ids(fixture.checks.violations()).contains("I10"));
-        fixture.checks.said(2, 1, pair.get(isAcceptFirst ? 1 : 0));
+        fixture.sent(2, 1, pair.get(isAcceptFirst ? 1 : 0));
         assertTrue(CheckFixture.ids(fixture.checks.violations()).contains("I10"));
     }
 
     @Test
     void evidenceThatDoesNotVerifyIsFound() {
         Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a");
-        fixture.checks.reported(1, 0, new Evidence.Equivocation(one, one));
+        fixture.checks.on(new Reported(1, 0, new Evidence.Equivocation(one, one)));
         fixture.expect("I10");
     }
 
@@ -222,27 +229,27 @@ class ChecksTest {
         Batch batch = Batch.of(List.of(fixture.signed(fixture.alice, 1, 1)));
         Vote proposal = fixture.membership.sign(
                 CheckFixture.FAULTY, fixture.replicas.get(CheckFixture.FAULTY), SignedKind.PROPOSE, CheckFixture.SLOT, batch.digest());
-        fixture.checks.reported(1, 0, new Evidence.ForgedEnvelope(proposal, batch, 0));
+        fixture.checks.on(new Reported(1, 0, new Evidence.ForgedEnvelope(proposal, batch, 0)));
         assertEquals(Set.of("I10"), CheckFixture.ids(fixture.checks.violations()));
     }
 
     @Test
     void evidenceAgainstTheFaultyReplicaIsWelcome() {
         Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a");
-        fixture.checks.reported(1, 0, new Evidence.Equivocation(one, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b")));
+        fixture.checks.on(new Reported(1, 0, new Evidence.Equivocation(one, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"))));
         fixture.expect();
     }
 
     @Test
     void aClientsProofAgainstACorrectReplicaIsFound() {
-        fixture.checks.blamed(1, 4, blame(0, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH));
+        fixture.checks.on(new Blamed(1, 4, blame(0, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH)));
         fixture.expect("I10");
     }
 
     @Test
     void aClientMayHoldProofAgainstTheFaultyReplicaAndSuspectAnybody() {
-        fixture.checks.blamed(1, 4, blame(CheckFixture.FAULTY, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH));
-        fixture.checks.blamed(1, 4, blame(0, ReplicaFault.Kind.LEFT_OUT_A_BATCH));
+        fixture.checks.on(new Blamed(1, 4, blame(CheckFixture.FAULTY, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH)));
+        fixture.checks.on(new Blamed(1, 4, blame(0, ReplicaFault.Kind.LEFT_OUT_A_BATCH)));
         fixture.expect();
     }
 
@@ -253,36 +260,35 @@ class ChecksTest {
 
     @Test
     void whatGrowsBeyondItsLimitIsFound() {
-        fixture.checks.held(1, 0, new ResourceUsage(17, 0, 0));
+        fixture.checks.on(new UsageSampled(1, 0, new ResourceUsage(17, 0, 0)));
         fixture.expect("I13");
         assertEquals(1, fixture.checks.violations().size());
-        fixture.checks.held(1, 1, new ResourceUsage(0, 21, 0));
-        fixture.checks.held(1, 2, new ResourceUsage(0, 0, 9));
+        fixture.checks.on(new UsageSampled(1, 1, new ResourceUsage(0, 21, 0)));
+        fixture.checks.on(new UsageSampled(1, 2, new ResourceUsage(0, 0, 9)));
         assertEquals(3, fixture.checks.violations().size());
-        fixture.checks.held(1, CheckFixture.FAULTY, new ResourceUsage(1_000, 1_000, 1_000));
+        fixture.checks.on(new UsageSampled(1, CheckFixture.FAULTY, new ResourceUsage(1_000, 1_000, 1_000)));
         assertEquals(3, fixture.checks.violations().size());
     }
 
     @Test
     void whoStartsFromItsOlderSnapshotMayKnowItsVotesBehindBothUntilItHasComeToTheNewerAgain() {
         ResourceUsage behindTwo = new ResourceUsage(0, 40, 0);
-        fixture.checks.stabilised(1, 0, 16);
-        fixture.checks.began(
-                2, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
-        fixture.checks.stabilised(3, 0, 8);
-        fixture.checks.held(3, 0, behindTwo);
+        fixture.checks.on(new CheckpointStable(1, 0, 16));
+        fixture.checks.on(new Started(2, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of())));
+        fixture.checks.on(new CheckpointStable(3, 0, 8));
+        fixture.checks.on(new UsageSampled(3, 0, behindTwo));
         assertEquals(List.of(), fixture.checks.violations());
-        fixture.checks.held(4, 0, new ResourceUsage(0, 41, 0));
+        fixture.checks.on(new UsageSampled(4, 0, new ResourceUsage(0, 41, 0)));
         fixture.expect("I13");
-        fixture.checks.stabilised(5, 0, 16);
-        fixture.checks.held(5, 0, behindTwo);
+        fixture.checks.on(new CheckpointStable(5, 0, 16));
+        fixture.checks.on(new UsageSampled(5, 0, behindTwo));
         assertEquals(2, fixture.checks.violations().size());
     }
 
     @Test
     void whatSomebodyKeepsWhoHasForgottenItsVotesIsBoundedToo() {
         fixture.amnesiac.add(0);
-        fixture.checks.held(1, 0, new ResourceUsage(17, 0, 0));
+        fixture.checks.on(new UsageSampled(1, 0, new ResourceUsage(17, 0, 0)));
         fixture.expect("I13");
     }
 
@@ -299,10 +305,10 @@ class ChecksTest {
 
     @Test
     void whoSuspectsACorrectReplicaIsFound() {
-        fixture.checks.suspected(1, 0, CheckFixture.FAULTY, "misbehaves");
-        fixture.checks.suspected(1, CheckFixture.FAULTY, 0, "says so");
+        fixture.checks.on(new Suspected(1, 0, CheckFixture.FAULTY, "misbehaves"));
+        fixture.checks.on(new Suspected(1, CheckFixture.FAULTY, 0, "says so"));
         fixture.expect();
-        fixture.checks.suspected(2, 0, 1, "gave a false piece");
+        fixture.checks.on(new Suspected(2, 0, 1, "gave a false piece"));
         fixture.expect("I10");
     }
 
@@ -310,17 +316,17 @@ class ChecksTest {
     void whoHasForgottenItsVotesIsAccusedNoMoreThanOthersUnlessItDoesNotKnow() {
         fixture.amnesiac.add(1);
         fixture.deceived.add(1);
-        fixture.checks.suspected(1, 0, 1, "says so");
+        fixture.checks.on(new Suspected(1, 0, 1, "says so"));
         fixture.expect();
         fixture.deceived.clear();
-        fixture.checks.suspected(2, 0, 1, "says so");
+        fixture.checks.on(new Suspected(2, 0, 1, "says so"));
         fixture.expect("I10");
     }
 
     @Test
     void aReplicaThatDivergesIsFoundAndMustBeRepaired() {
-        fixture.checks.diverged(1, 0, 8);
-        fixture.checks.restored(new Restored(2, 0, 0, Digest.ZERO));
+        fixture.checks.on(new Diverged(1, 0, 8));
+        fixture.checks.on(new Restored(2, 0, 0, Digest.ZERO));
         fixture.expect("I1", "I9");
     }
 
@@ -335,7 +341,7 @@ class ChecksTest {
     @Test
     void ofEachInvariantTheFirstViolationsAreEnough() {
         for (int i = 0; i < 10; i++) {
-            fixture.checks.held(i, 0, new ResourceUsage(17, 0, 0));
+            fixture.checks.on(new UsageSampled(i, 0, new ResourceUsage(17, 0, 0)));
         }
         assertEquals(Violations.EACH_MAX, fixture.checks.violations().size());
         assertThrows(IllegalArgumentException.class, () -> new Violation("I27", 0, 0, 0, "of nothing"));

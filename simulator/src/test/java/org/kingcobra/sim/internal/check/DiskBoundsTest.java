@@ -11,6 +11,10 @@ import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 
@@ -39,7 +43,7 @@ class DiskBoundsTest {
     }
 
     private void look() {
-        fixture.checks.held(fixture.queue.nowMicros(), 0, NOTHING);
+        fixture.checks.on(new UsageSampled(fixture.queue.nowMicros(), 0, NOTHING));
     }
 
     /** A new segment after each, as a log begins it; whether it deletes is the caller's business. */
@@ -47,7 +51,7 @@ class DiskBoundsTest {
         checkpoints++;
         disk.append(snapshot(checkpoints), RECORD);
         disk.append("log-" + checkpoints, RECORD);
-        fixture.checks.stabilised(fixture.queue.nowMicros(), 0, checkpoints * CheckFixture.SETTINGS.checkpointInterval());
+        fixture.checks.on(new CheckpointStable(fixture.queue.nowMicros(), 0, checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
         disk.sync(() -> {});
         pass();
         look();
@@ -90,7 +94,7 @@ class DiskBoundsTest {
     void aSnapshotThatIsNeverFinishedDoesNotExcuseAnOldFile() {
         disk.append("log-left", RECORD);
         for (int i = 0; i < 2 * (SETTLED_AFTER + 2); i++) {
-            fixture.checks.stabilised(fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval());
+            fixture.checks.on(new CheckpointStable(fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
             disk.sync(() -> {});
             pass();
             look();
@@ -117,7 +121,7 @@ class DiskBoundsTest {
         }
         disk.setFailing(false);
         for (int i = 0; i < SETTLED_AFTER + 3; i++) {
-            fixture.checks.stabilised(fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval());
+            fixture.checks.on(new CheckpointStable(fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
             look();
         }
         expectNothing();
@@ -143,7 +147,7 @@ class DiskBoundsTest {
     void aSnapshotOfALaterCheckpointThatACrashLeavesMayStayUntilThatHasSettledAgain() {
         checkpoints = 7;
         disk.append(snapshot(8), RECORD);
-        fixture.checks.stabilised(fixture.queue.nowMicros(), 0, 8L * CheckFixture.SETTINGS.checkpointInterval());
+        fixture.checks.on(new CheckpointStable(fixture.queue.nowMicros(), 0, 8L * CheckFixture.SETTINGS.checkpointInterval()));
         pass();
         crashAndStart();
         checkpoints = 4; // by a state of others who are behind
@@ -154,11 +158,10 @@ class DiskBoundsTest {
     }
 
     private void crashAndStart() {
-        fixture.checks.crashed(fixture.queue.nowMicros(), 0);
-        fixture.checks.began(
-                fixture.queue.nowMicros(),
+        fixture.checks.on(new Crashed(fixture.queue.nowMicros(), 0));
+        fixture.checks.on(new Started(fixture.queue.nowMicros(),
                 0,
-                new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
+                new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of())));
     }
 
     @Test

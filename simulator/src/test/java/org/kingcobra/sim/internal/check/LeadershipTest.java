@@ -19,7 +19,9 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Check.Judged;
+import org.kingcobra.sim.check.SimEvent.Judged;
+import org.kingcobra.sim.check.SimEvent.RequestArrived;
+import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 
 /** I18 and I19: common rules, and leaders who are left for nothing. Seat 0 leads first. */
@@ -39,17 +41,17 @@ class LeadershipTest {
     private void stop(int replicaId, long regency) {
         Vote vote = fixture.membership.sign(
                 replicaId, fixture.replicas.get(replicaId), SignedKind.STOP, new Slot(0, regency, 0), Digest.ZERO);
-        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Stop(vote));
+        fixture.sent(fixture.nowMicros, replicaId, new Message.Stop(vote));
     }
 
     /** The replica sends SUSPECT for the leader before this regency. */
     private void suspect(int replicaId, long regency) {
-        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Suspect(0, regency - 1));
+        fixture.sent(fixture.nowMicros, replicaId, new Message.Suspect(0, regency - 1));
     }
 
     @Test
     void aStopNeedsAQuorumOfSuspicionsHoweverLateTheLeaderIs() {
-        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         stop(1, 1);
@@ -60,16 +62,16 @@ class LeadershipTest {
         Vote vote = fixture.membership
                 .numbered(slot.membership())
                 .sign(replicaId, fixture.replicas.get(replicaId), SignedKind.WRITE, slot, Digest.ZERO);
-        fixture.checks.said(fixture.nowMicros, replicaId, new Message.VoteMessage(vote));
+        fixture.sent(fixture.nowMicros, replicaId, new Message.VoteMessage(vote));
     }
 
     private void judge(int replicaId, Verdict verdict) {
-        fixture.checks.judged(new Judged(fixture.nowMicros, replicaId, 3, Digest.ZERO, verdict));
+        fixture.checks.on(new Judged(fixture.nowMicros, replicaId, 3, Digest.ZERO, verdict));
     }
 
     @Test
     void aLeaderIsLeftWhoHasLetAnEnvelopeWait() {
-        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         expect();
@@ -77,19 +79,19 @@ class LeadershipTest {
 
     @Test
     void aLeaderIsLeftTooSoon() {
-        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT / 2;
         suspect(1, 1);
-        expect("I19 at " + TIMEOUT / 2 + " us, node 1: replica 1 suspects the leader");
+        expect("I19 no-needless-leader-change at " + TIMEOUT / 2 + " us, node 1: replica 1 suspects the leader");
     }
 
     @Test
     void whatWasExecutedInTimeIsNoReason() {
         ByteString envelope = fixture.signed(fixture.alice, 1, 1);
-        fixture.checks.arrived(1, envelope);
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, envelope));
         fixture.spent = true;
         fixture.execute(1, envelope);
-        fixture.checks.arrived(1, envelope); // again, as clients do
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, envelope)); // again, as clients do
         fixture.nowMicros += 2 * TIMEOUT;
         suspect(1, 1);
         expect("I19");
@@ -105,7 +107,7 @@ class LeadershipTest {
 
     @Test
     void whoeverJoinsOthersNeedsNoReason() {
-        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         suspect(2, 1);
@@ -123,7 +125,7 @@ class LeadershipTest {
 
     @Test
     void aFaultyLeaderMayBeLeftAtAnyTime() {
-        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT;
         suspect(1, CheckFixture.FAULTY);
         suspect(2, CheckFixture.FAULTY);
@@ -137,8 +139,7 @@ class LeadershipTest {
     void whatAnEarlierRunHasDecidedMayBeSaidAtOnce() {
         Vote vote = fixture.membership.sign(1, fixture.replicas.get(1), SignedKind.STOP, new Slot(0, 1, 0), Digest.ZERO);
         List<LogRecord> records = List.of(new LogRecord.Stopped(vote));
-        fixture.checks.began(
-                0, 1, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records));
+        fixture.checks.on(new Started(0, 1, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records)));
         stop(1, 1);
         expect();
     }
@@ -148,8 +149,7 @@ class LeadershipTest {
         stop(0, 1); // the leader itself
         Vote earlier = fixture.membership.sign(0, fixture.replicas.get(0), SignedKind.STOP, new Slot(0, 0, 0), Digest.ZERO);
         List<LogRecord> records = List.of(new LogRecord.Stopped(earlier));
-        fixture.checks.began(
-                0, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records));
+        fixture.checks.on(new Started(0, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records)));
         stop(1, 1);
         expect("is not in its log"); // Only the lost record is reported, and not the follower's STOP.
     }
@@ -164,7 +164,7 @@ class LeadershipTest {
 
     @Test
     void aRegencyThatDoesNotStartIsLeftAfterATimeout() {
-        fixture.checks.arrived(1, fixture.signed(fixture.alice, 1, 1));
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         suspect(2, 1);
@@ -183,7 +183,7 @@ class LeadershipTest {
         judge(CheckFixture.FAULTY, Verdict.INVALID);
         expect();
         judge(2, Verdict.INVALID);
-        expect("I18 at 0 us, node 2, sequence 3: replica 2 takes a batch for INVALID, and replica 0 for VALID");
+        expect("I18 voters-are-consistent at 0 us, node 2, sequence 3: replica 2 takes a batch for INVALID, and replica 0 for VALID");
     }
 
     @Test

@@ -14,6 +14,9 @@ import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Started;
 
 /** I11: what a correct replica must report, and what it need not. */
 class ReportsTest {
@@ -37,7 +40,7 @@ class ReportsTest {
     @Test
     void whoHasCrashedMayHaveForgottenWhatItHeard() {
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
-        fixture.checks.crashed(1, 0);
+        fixture.checks.on(new Crashed(1, 0));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
         fixture.expect();
     }
@@ -48,7 +51,7 @@ class ReportsTest {
         Vote other = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "b");
         hear(0, one);
         hear(0, other);
-        fixture.checks.reported(1, 0, new Evidence.Equivocation(one, other));
+        fixture.checks.on(new Reported(1, 0, new Evidence.Equivocation(one, other)));
         fixture.expect();
     }
 
@@ -58,8 +61,8 @@ class ReportsTest {
         Vote other = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "b");
         hear(0, one);
         hear(0, other);
-        fixture.checks.reported(1, CheckFixture.FAULTY, new Evidence.Equivocation(one, other));
-        fixture.checks.reported(1, 1, new Evidence.Equivocation(one, other));
+        fixture.checks.on(new Reported(1, CheckFixture.FAULTY, new Evidence.Equivocation(one, other)));
+        fixture.checks.on(new Reported(1, 1, new Evidence.Equivocation(one, other)));
         fixture.expect("I11");
     }
 
@@ -73,7 +76,7 @@ class ReportsTest {
 
     @Test
     void whoHasRestartedReportsWhatItHearsFromThenOn() {
-        fixture.checks.crashed(1, 0);
+        fixture.checks.on(new Crashed(1, 0));
         begin(0);
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
@@ -81,10 +84,9 @@ class ReportsTest {
     }
 
     private void begin(int replicaId) {
-        fixture.checks.began(
-                fixture.nowMicros,
+        fixture.checks.on(new Started(fixture.nowMicros,
                 replicaId,
-                new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
+                new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of())));
     }
 
     @Test
@@ -143,10 +145,10 @@ class ReportsTest {
         Batch batch = Batch.of(List.of(envelope));
         Vote vote = fixture.membership.sign(
                 CheckFixture.FAULTY, fixture.replicas.get(CheckFixture.FAULTY), SignedKind.PROPOSE, CheckFixture.SLOT, batch.digest());
-        fixture.checks.heard(fixture.nowMicros, replicaId, new Message.Propose(vote, batch));
+        fixture.receivedFromFaulty(fixture.nowMicros, replicaId, new Message.Propose(vote, batch));
     }
 
     private void hear(int replicaId, Vote vote) {
-        fixture.checks.heard(fixture.nowMicros, replicaId, new Message.VoteMessage(vote));
+        fixture.receivedFromFaulty(fixture.nowMicros, replicaId, new Message.VoteMessage(vote));
     }
 }

@@ -17,6 +17,8 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.SimEvent.RequestArrived;
+import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 
 /** I15: four replicas say things by hand, the last of them a faulty replica. */
@@ -39,42 +41,42 @@ class VoteSafetyCheckTest {
 
     private void say(Vote... votes) {
         for (Vote vote : votes) {
-            fixture.checks.said(fixture.nowMicros, vote.replica(), new Message.VoteMessage(vote));
+            fixture.sent(fixture.nowMicros, vote.replica(), new Message.VoteMessage(vote));
         }
     }
 
     /** After something has waited for long enough. */
     private void stop(int replicaId, long regency) {
-        fixture.checks.arrived(replicaId, fixture.secretly(fixture.alice, 1, 1));
+        fixture.checks.on(new RequestArrived(fixture.nowMicros, replicaId, fixture.secretly(fixture.alice, 1, 1)));
         fixture.nowMicros += CheckFixture.SETTINGS.leaderTimeoutMicros();
         int peer = (replicaId + 2) % CheckFixture.FAULTY; // With the faulty replica, the suspicions make a quorum.
-        fixture.checks.said(fixture.nowMicros, peer, new Message.Ping(0));
-        fixture.checks.said(fixture.nowMicros, peer, new Message.Suspect(0, regency - 1));
+        fixture.sent(fixture.nowMicros, peer, new Message.Ping(0));
+        fixture.sent(fixture.nowMicros, peer, new Message.Suspect(0, regency - 1));
         Vote vote = vote(replicaId, SignedKind.STOP, regency, 0, "");
-        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Stop(vote));
+        fixture.sent(fixture.nowMicros, replicaId, new Message.Stop(vote));
     }
 
     private void propose(int replicaId, long regency, long sequence) {
         Vote vote = vote(replicaId, SignedKind.PROPOSE, regency, sequence, "a");
-        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Propose(vote, Batch.EMPTY));
+        fixture.sent(fixture.nowMicros, replicaId, new Message.Propose(vote, Batch.EMPTY));
     }
 
     private void begin(int replicaId, LogRecord... records) {
         Incarnation incarnation =
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of(records));
-        fixture.checks.began(fixture.nowMicros, replicaId, incarnation);
+        fixture.checks.on(new Started(fixture.nowMicros, replicaId, incarnation));
     }
 
     /** Another incarnation, which knows that it has forgotten. */
     private void beginAnew(int replicaId) {
         Incarnation incarnation = new Incarnation(
                 Digest.of(ByteString.EMPTY), Roster.genesis(4), Optional.empty(), Optional.empty(), List.of());
-        fixture.checks.began(fixture.nowMicros, replicaId, incarnation);
+        fixture.checks.on(new Started(fixture.nowMicros, replicaId, incarnation));
     }
 
     private void checkpoint(int replicaId, long sequence) {
         Vote vote = vote(replicaId, SignedKind.CHECKPOINT, 0, sequence, "state");
-        fixture.checks.said(fixture.nowMicros, replicaId, new Message.Checkpoint(vote));
+        fixture.sent(fixture.nowMicros, replicaId, new Message.Checkpoint(vote));
     }
 
     private LogRecord decided(long sequence) {
@@ -244,7 +246,7 @@ class VoteSafetyCheckTest {
         Certificate checkpoint = Certificate.of(List.of(vote(1, SignedKind.CHECKPOINT, 0, 1, "state")));
         Incarnation incarnation =
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.of(checkpoint), List.of());
-        fixture.checks.began(fixture.nowMicros, 0, incarnation);
+        fixture.checks.on(new Started(fixture.nowMicros, 0, incarnation));
         expectNothing();
     }
 
@@ -253,11 +255,11 @@ class VoteSafetyCheckTest {
         say(write(0, 0, "a"));
         Incarnation next = Incarnation.amnesiac(4, Digest.hasher().add(1).digest());
         fixture.amnesiac.add(0);
-        fixture.checks.began(fixture.nowMicros, 0, next);
-        fixture.checks.began(fixture.nowMicros, 0, next);
+        fixture.checks.on(new Started(fixture.nowMicros, 0, next));
+        fixture.checks.on(new Started(fixture.nowMicros, 0, next));
         expectNothing();
         say(vote(0, SignedKind.WRITE, 0, 2, "in the next incarnation"));
-        fixture.checks.began(fixture.nowMicros, 0, next);
+        fixture.checks.on(new Started(fixture.nowMicros, 0, next));
         expectOnly("its WRITE in Slot[membership=0, regency=0, sequence=2] is not in its log");
     }
 

@@ -9,13 +9,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.ReceivedFromFaulty;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Suspected;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** What has arrived of what faulty replicas said to peers, and what came of it: whom others accuse, blame or suspect, and what was ordered. */
@@ -32,29 +35,29 @@ public final class ByzantineRecorder implements Observer {
     private final Map<ByteString, Long> ordered = new HashMap<>(); // never iterated
 
     @Override
-    public void heardFromFaulty(long atMicros, int replicaId, int from, SimMessage message) {
-        said.add(new Said(from, message));
+public void on(SimEvent event) {
+if (event instanceof ReceivedFromFaulty received) {
+        said.add(new Said(received.from(), received.message()));
+    } else if (event instanceof Executed executed) {
+        executed.envelopes().forEach(envelope -> ordered.merge(envelope, executed.sequence(), Math::min));
+    } else if (event instanceof Blamed blamedEvent) {
+        blamed.add(blamedEvent.fault().replica());
+    } else if (event instanceof Suspected suspected) {
+        suspicions.add(new Suspicion(suspected.replicaId(), suspected.suspect(), suspected.reason()));
+    } else if (event instanceof Reported reported) {
+        evidence.add(reported.evidence());
     }
+}
 
-    @Override
-    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
-        batch.envelopes().forEach(envelope -> ordered.merge(envelope, batch.sequence(), Math::min));
-    }
 
-    @Override
-    public void blamed(long atMicros, int client, ReplicaFault fault) {
-        blamed.add(fault.replica());
-    }
 
-    @Override
-    public void suspected(long atMicros, int replicaId, int suspect, String why) {
-        suspicions.add(new Suspicion(replicaId, suspect, why));
-    }
+    
 
-    @Override
-    public void reported(long atMicros, int replicaId, Evidence found) {
-        evidence.add(found);
-    }
+    
+
+    
+
+    
 
     public List<Evidence> evidence() {
         return evidence;

@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -36,16 +37,7 @@ class ConvictionScenariosTest {
     private static final TimeSpan THROUGHOUT = new TimeSpan(0, HEAL_MICROS);
 
     private static Scenario scenario(int voters, int standbys, long seed, List<Fault> faults) {
-        return new Scenario(
-                voters + standbys,
-                seed,
-                "counter",
-                TestCluster.SETTINGS,
-                new ClientLoad(3, 30, 2, 100_000),
-                HEAL_MICROS,
-                false,
-                new FaultPlan(faults),
-                Scenario.Deployment.PLAIN.withStandbys(standbys));
+        return Scenario.builder().replicas(voters + standbys).seed(seed).workload("counter").settings(TestCluster.SETTINGS).load(new ClientLoad(3, 30, 2, 100_000)).healAtMicros(HEAL_MICROS).plan(new FaultPlan(faults)).deployment(Scenario.Deployment.PLAIN.withStandbys(standbys)).build();
     }
 
     private static SimReport run(Scenario scenario, Observer observer) {
@@ -56,7 +48,7 @@ class ConvictionScenariosTest {
     }
 
     private static SimReport run(Scenario scenario) {
-        return run(scenario, new Observer() {});
+        return run(scenario, event -> {});
     }
 
     @ParameterizedTest
@@ -79,14 +71,11 @@ class ConvictionScenariosTest {
         Set<Integer> voters = new TreeSet<>();
         List<Fault> faults = List.of(
                 new Fault.Crash(4, 1, CrashPoint.AT_ONCE), new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
-        run(scenario(4, 2, 1, faults), new Observer() {
-            @Override
-            public void sent(long atMicros, int from, int to, SimMessage message) {
-                if (message instanceof SimMessage.Ordering sent && sent.message() instanceof Message.VoteMessage) {
-                    voters.add(from);
+        run(scenario(4, 2, 1, faults), event -> {
+if (event instanceof Sent sentEvent && sentEvent.message() instanceof SimMessage.Ordering sent && sent.message() instanceof Message.VoteMessage) {
+                    voters.add(sentEvent.from());
                 }
-            }
-        });
+});
         assertEquals(Set.of(0, 1, 2, 3, 5), voters);
     }
 
@@ -101,18 +90,15 @@ class ConvictionScenariosTest {
         }
         TreeSet<Long> memberships = new TreeSet<>();
         Set<Integer> leaders = new TreeSet<>();
-        run(scenario(4, 0, 1, faults).healingAt(9_000_000).with(new ClientLoad(3, 150, 1, 60_000)), new Observer() {
-            @Override
-            public void sent(long atMicros, int from, int to, SimMessage message) {
-                if (message instanceof SimMessage.Ordering sent && sent.message() instanceof Message.Propose proposal) {
+        run(scenario(4, 0, 1, faults).healingAt(9_000_000).with(new ClientLoad(3, 150, 1, 60_000)), event -> {
+if (event instanceof Sent sentEvent && sentEvent.message() instanceof SimMessage.Ordering sent && sent.message() instanceof Message.Propose proposal) {
                     Slot slot = proposal.vote().slot();
                     if (slot.membership() > 0) {
                         memberships.add(slot.membership());
-                        leaders.add(from);
+                        leaders.add(sentEvent.from());
                     }
                 }
-            }
-        });
+});
         assertTrue(memberships.size() > 4, memberships::toString);
         assertEquals(Set.of(1, 2, 3), leaders);
     }

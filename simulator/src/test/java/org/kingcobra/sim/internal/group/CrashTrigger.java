@@ -1,10 +1,12 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
@@ -67,10 +69,20 @@ public final class CrashTrigger implements Observer {
     }
 
     @Override
-    public void sent(long atMicros, int from, int to, SimMessage message) {
-        if (message instanceof SimMessage.Ordering ordering) {
+public void on(SimEvent event) {
+if (event instanceof Sent sent) {
+onSent(sent);
+} else if (event instanceof Executed executed) {
+        springIf(step == Step.EXECUTION && executed.replicaId() == replicaId);
+    } else if (event instanceof CheckpointStable stable) {
+        springIf(step == Step.STABLE && stable.replicaId() == replicaId);
+    }
+}
+
+private void onSent(Sent event) {
+        if (event.message() instanceof SimMessage.Ordering ordering) {
             note(ordering.message());
-            if (!sprung && isStep(from, to, ordering.message())) {
+            if (!sprung && isStep(event.from(), event.to(), ordering.message())) {
                 told();
             }
         }
@@ -128,15 +140,9 @@ public final class CrashTrigger implements Observer {
         consequence.run();
     }
 
-    @Override
-    public void executed(long atMicros, int of, DecidedBatch batch, Execution execution) {
-        springIf(step == Step.EXECUTION && of == replicaId);
-    }
+    
 
-    @Override
-    public void stabilised(long atMicros, int of, long sequence) {
-        springIf(step == Step.STABLE && of == replicaId);
-    }
+    
 
     private void springIf(boolean isStep) {
         if (isStep && !sprung && leader == replicaId) {

@@ -3,14 +3,14 @@ package org.kingcobra.sim.internal.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
@@ -35,17 +35,22 @@ class DrawsTest {
             private long dueMicros;
 
             @Override
-            public void asked(Signed event) {
+public void on(SimEvent event) {
+if (event instanceof Signed signed) {
+onSigned(signed);
+} else if (event instanceof Answered answered) {
+                lacking.add(Math.max(0, dueMicros - answered.atMicros()));
+            }
+}
+
+private void onSigned(Signed event) {
                 String command = event.envelope().operations().get(0).payload().toStringUtf8();
                 long steps = Long.parseLong(command.substring("work".length()).strip());
                 assertTrue(steps >= 500_000, "expected a seed with an expensive client");
                 dueMicros = event.atMicros() + steps * CostModel.STEP_NANOS / 1_000;
             }
 
-            @Override
-            public void answered(Answered event, ByteString leaf) {
-                lacking.add(Math.max(0, dueMicros - event.atMicros()));
-            }
+            
         });
 
         assertEquals(List.of(0L, 0L), lacking, "its operation, and the one that ends the run");
@@ -55,7 +60,7 @@ class DrawsTest {
     @Test
     void expensiveEnvelopesCostNoLeaderItsTerm() {
         SimReport report =
-                run("7:heavy:1.3.2.1048576.4.1000000.500000.5000000:1.60.16.62500:0:within:none", new Observer() {});
+                run("7:heavy:1.3.2.1048576.4.1000000.500000.5000000:1.60.16.62500:0:within:none", event -> {});
 
         assertTrue(report.virtualMicros() > 1_500_000, "expected a seed with an expensive client");
     }
@@ -65,7 +70,7 @@ class DrawsTest {
         SimReport report = run(
                 "1:counter:" + SETTINGS + "1.6.1.2000000:12000000:within.EMPTY:"
                         + "crash,2,10000000+restart,2,10100000,LOST_DIRECTORY",
-                new Observer() {});
+                event -> {});
 
         assertEquals(4, report.marks().count(Mark.FIRST_BOOT_CONFIRMED));
         assertEquals(1, report.marks().count(Mark.LATER_BOOT_RECOGNISED));
@@ -74,7 +79,7 @@ class DrawsTest {
     @Test
     void noReplicaBelievesAForgedLink() {
         SimReport report = run(
-                "1:counter:" + SETTINGS + "1.4.1.1000000:5000000:within:byz,1,0-ever,FORGED_LINKS", new Observer() {});
+                "1:counter:" + SETTINGS + "1.4.1.1000000:5000000:within:byz,1,0-ever,FORGED_LINKS", event -> {});
 
         assertTrue(report.behaviours().getOrDefault(Behaviour.FORGED_LINKS, 0L) >= 4, "it has forged too few links");
     }

@@ -3,7 +3,6 @@ package org.kingcobra.sim.internal.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,13 +12,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 
 /** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/failover.md). */
 class FailoverTest {
@@ -34,7 +34,7 @@ class FailoverTest {
         final SimGroup group;
         final RuntimeSignals hints;
         final RunChecks checks;
-        long answeredMicros;
+        long atMicros;
         long pauseMicros;
         long replacedMicros;
         long replaced;
@@ -54,28 +54,34 @@ class FailoverTest {
         }
 
         @Override
-        public void answered(Check.Answered event, ByteString leaf) {
-            pauseMicros = Math.max(pauseMicros, event.atMicros() - answeredMicros);
-            answeredMicros = event.atMicros();
+public void on(SimEvent event) {
+if (event instanceof Answered answered) {
+onAnswered(answered);
+} else if (event instanceof Sent sentEvent) {
+onSent(sentEvent);
+} else if (event instanceof Restored restored) {
+            restores++;
+        }
+}
+
+private void onAnswered(Answered event) {
+            pauseMicros = Math.max(pauseMicros, event.atMicros() - atMicros);
+            atMicros = event.atMicros();
             long count = group.replica(2)
                     .order()
                     .map(OrderingReplica::replacedLeaders)
                     .orElse(replaced);
-            replacedMicros = count > replaced ? answeredMicros : replacedMicros;
+            replacedMicros = count > replaced ? atMicros : replacedMicros;
             replaced = count;
         }
 
-        @Override
-        public void sent(long atMicros, int from, int to, SimMessage message) {
-            if (message instanceof SimMessage.Ordering sent) {
+        private void onSent(Sent event) {
+            if (event.message() instanceof SimMessage.Ordering sent) {
                 pings += sent.message() instanceof Message.Ping ? 1 : 0;
             }
         }
 
-        @Override
-        public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
-            restores++;
-        }
+        
 
         void kill(int replicaId) {
             group.crash(replicaId);
@@ -104,7 +110,7 @@ class FailoverTest {
             Run run = new Run(seed, replicas, settings, 40);
             run.group.after(FAULT_MICROS + 137L * seed, () -> fault.accept(run));
             run.finish();
-            assertTrue(run.answeredMicros > FAULT_MICROS + 137L * seeds, "the fault came after the last answer");
+            assertTrue(run.atMicros > FAULT_MICROS + 137L * seeds, "the fault came after the last answer");
             pauses[seed] = run.pauseMicros / 1_000;
         }
         Arrays.sort(pauses);
@@ -162,9 +168,9 @@ class FailoverTest {
         Run run = new Run(1, 4, FAST, new NumberedOperations(4, 32, 20));
         run.group.network().setReachability((from, to) -> to != 0 || from < 4 || from >= 4 + cutOff);
         run.finish();
-        System.out.println(cutOff + " of 32 clients cut off: done after " + run.answeredMicros / 1_000 + " ms");
+        System.out.println(cutOff + " of 32 clients cut off: done after " + run.atMicros / 1_000 + " ms");
         assertEquals(0, run.regency());
-        assertTrue(run.answeredMicros < 20 * 150_000, () -> run.answeredMicros + " us");
+        assertTrue(run.atMicros < 20 * 150_000, () -> run.atMicros + " us");
     }
 
     /** The group needs the votes of replica 1 once replica 3 is gone. */
@@ -217,8 +223,8 @@ class FailoverTest {
         run.group.network().setPolicy(new LinkPolicy(delayMicros, 1_000, 0, 0, 0));
         run.finish();
         System.out.println("delay " + delayMicros + " us: " + run.replaced + " leaders replaced, the last at "
-                + run.replacedMicros + " of " + run.answeredMicros + " us");
-        assertTrue(run.replacedMicros < run.answeredMicros / 2, run.group::toString);
+                + run.replacedMicros + " of " + run.atMicros + " us");
+        assertTrue(run.replacedMicros < run.atMicros / 2, run.group::toString);
     }
 
     /** A rejoin begins a membership, into which the regency is carried. */

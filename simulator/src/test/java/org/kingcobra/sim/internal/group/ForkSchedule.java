@@ -12,15 +12,17 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Certificate;
-import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Diverged;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Failed;
+import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.byzantine.Votes;
@@ -29,7 +31,6 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 
 /**
  * A run with f+1 to 2f faulty seats, drawn from a seed. Each faulty key runs two unchanged replicas, one on each side of a
@@ -114,7 +115,7 @@ final class ForkSchedule {
     /** Before the split, second twins follow the group and sign nothing that others hear. */
     private void send(Node from, int to, SimMessage message) {
         if (message instanceof SimMessage.Ordering ordering) {
-            signed.said(group.nowMicros(), from.replicaId, ordering.message());
+            signed.on(new SimEvent.Sent(group.nowMicros(), from.replicaId, to, message));
             if (!isSplit && from.isSecond && Votes.in(ordering.message()).isPresent()) {
                 return;
             }
@@ -152,43 +153,53 @@ final class ForkSchedule {
 
     private final class Executions implements Observer {
         @Override
-        public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
-            if (!faulty.contains(replicaId)) {
-                executed.row(batch.sequence())
-                        .computeIfAbsent(replicaId, any -> new HashSet<>())
-                        .add(batch.digests());
+public void on(SimEvent event) {
+if (event instanceof Executed executedEvent) {
+onExecuted(executedEvent);
+} else if (event instanceof Started started) {
+onStarted(started);
+} else if (event instanceof Failed failed) {
+onFailed(failed);
+} else if (event instanceof Diverged diverged) {
+onDiverged(diverged);
+}
+}
+
+private void onExecuted(Executed event) {
+            if (!faulty.contains(event.replicaId())) {
+                executed.row(event.sequence())
+                        .computeIfAbsent(event.replicaId(), any -> new HashSet<>())
+                        .add(event.envelopes().stream().map(Digest::of).toList());
             }
         }
 
         /** A loss of power takes back the last decisions, whose records no sync has waited for. */
-        @Override
-        public void began(long atMicros, int replicaId, Incarnation incarnation) {
-            long last = incarnation.records().stream()
+        private void onStarted(Started event) {
+            long last = event.incarnation().records().stream()
                     .mapToLong(entry -> entry instanceof LogRecord.Decided decided
                             ? decided.decision().sequence()
                             : 0)
-                    .reduce(incarnation.stable().map(Certificate::sequence).orElse(0L), Math::max);
-            List.copyOf(executed.column(replicaId).keySet()).stream()
+                    .reduce(event.incarnation().stable().map(Certificate::sequence).orElse(0L), Math::max);
+            List.copyOf(executed.column(event.replicaId()).keySet()).stream()
                     .filter(sequence -> sequence > last)
-                    .forEach(sequence -> executed.remove(sequence, replicaId));
+                    .forEach(sequence -> executed.remove(sequence, event.replicaId()));
         }
 
         /** A fork breaks what a replica relies on, so it may stop. */
-        @Override
-        public void broken(long atMicros, int replicaId, String what) {
-            if (!faulty.contains(replicaId)) {
-                stops.add(what.replaceAll("[0-9a-f]{8,}|\\d+", "N"));
+        private void onFailed(Failed event) {
+            if (!faulty.contains(event.replicaId())) {
+                stops.add(event.error().replaceAll("[0-9a-f]{8,}|\\d+", "N"));
             }
         }
 
-        @Override
-        public void diverged(long atMicros, int replicaId, long sequence) {
+        private void onDiverged(Diverged event) {
+int replicaId = event.replicaId();
             if (!faulty.contains(replicaId)) {
                 hasDiverged = true;
                 group.after(0, () -> {
                     if (group.disk(replicaId).files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
                         violations.add(new Violation(
-                                "I13", atMicros, replicaId, sequence, "it has diverged, and does not keep its votes"));
+                                "I13", event.atMicros(), replicaId, event.sequence(), "it has diverged, and does not keep its votes"));
                     }
                 });
             }

@@ -3,7 +3,6 @@ package org.kingcobra.sim.internal.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,14 +15,15 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 
 /** Terms and the order of leaders in virtual time (docs/PROTOCOL.md, rule 22). Terms are as short as they can be. */
 class LeaderTermsTest {
@@ -40,7 +40,7 @@ class LeaderTermsTest {
         final List<Integer> leaders = new ArrayList<>();
         final List<Long> ledFromMicros = new ArrayList<>();
         long answers;
-        long answeredMicros;
+        long atMicros;
         long pauseMicros;
 
         Run(int clients, OrderSettings settings) {
@@ -51,24 +51,31 @@ class LeaderTermsTest {
         }
 
         @Override
-        public void answered(Check.Answered event, ByteString leaf) {
+public void on(SimEvent event) {
+if (event instanceof Answered answered) {
+onAnswered(answered);
+} else if (event instanceof Sent sent) {
+onSent(sent);
+}
+}
+
+private void onAnswered(Answered event) {
             answers++;
-            pauseMicros = Math.max(pauseMicros, event.atMicros() - answeredMicros);
-            answeredMicros = event.atMicros();
+            pauseMicros = Math.max(pauseMicros, event.atMicros() - atMicros);
+            atMicros = event.atMicros();
         }
 
         /** A replica has led when the witness votes for its proposal. */
-        @Override
-        public void sent(long atMicros, int from, int to, SimMessage message) {
-            if (from == 3
-                    && message instanceof SimMessage.Ordering sent
+        private void onSent(Sent event) {
+            if (event.from() == 3
+                    && event.message() instanceof SimMessage.Ordering sent
                     && sent.message() instanceof Message.VoteMessage cast
                     && cast.vote().kind() == SignedKind.WRITE
                     && cast.vote().slot().at(0).equals(witness().regency())) {
                 int leader = witness().leader();
                 if (leaders.isEmpty() || leaders.get(leaders.size() - 1) != leader) {
                     leaders.add(leader);
-                    ledFromMicros.add(atMicros);
+                    ledFromMicros.add(event.atMicros());
                 }
             }
         }

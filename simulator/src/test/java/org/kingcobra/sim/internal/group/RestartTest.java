@@ -82,15 +82,7 @@ class RestartTest {
                     .withBatchesUpTo(8, 1 << 20)
                     .withPendingEnvelopesMax(256)
                     .withTimersMicros(250_000, 100_000, 1_000_000);
-            return new Scenario(
-                    REPLICAS,
-                    seed,
-                    "counter",
-                    settings,
-                    new ClientLoad(4, 25, 4, 50_000),
-                    HEAL_MICROS,
-                    false,
-                    new FaultPlan(faults));
+            return Scenario.builder().replicas(REPLICAS).seed(seed).workload("counter").settings(settings).load(new ClientLoad(4, 25, 4, 50_000)).healAtMicros(HEAL_MICROS).plan(new FaultPlan(faults)).build();
         }
     }
 

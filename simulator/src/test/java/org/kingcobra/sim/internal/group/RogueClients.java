@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Check.Signed;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** A client that sends what no client of the group would, under keys of its own or under none. */
@@ -75,7 +75,7 @@ public final class RogueClients {
         ByteString bytes = new EnvelopeSigner(group.identities().groupId(), signer).sign(operation, floor, operations);
         Envelope envelope =
                 new Envelope(bytes, Digest.of(bytes), ClientInstance.sole(signer.id()), operation, floor, operations);
-        group.tell(watcher -> watcher.asked(new Signed(group.nowMicros(), group.replicaCount(), envelope, false)));
+        group.publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, false));
         return bytes;
     }
 

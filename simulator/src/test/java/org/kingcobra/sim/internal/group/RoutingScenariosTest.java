@@ -20,14 +20,16 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
-import org.kingcobra.sim.check.Check.Answered;
-import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.kernel.SimMessage;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
 
@@ -66,28 +68,33 @@ class RoutingScenariosTest {
         group.observe(checks);
         group.observe(new Observer() {
             @Override
-            public void asked(Signed event) {
+public void on(SimEvent event) {
+if (event instanceof Signed signed) {
+onSigned(signed);
+} else if (event instanceof Answered answered) {
+                longestMicros = Math.max(longestMicros, answered.atMicros() - sentMicros.getOrDefault(answered.first(), 0L));
+            } else if (event instanceof Sent sent) {
+onSent(sent);
+} else if (event instanceof Blamed blamedEvent) {
+                blamed.add(blamedEvent.fault());
+            }
+}
+
+private void onSigned(Signed event) {
                 sentMicros.put(event.envelope().operationId(0), event.atMicros());
                 Routing.of(event.envelope().bytes()).ifPresent(routings::add);
             }
 
-            @Override
-            public void answered(Answered event, ByteString leaf) {
-                longestMicros = Math.max(longestMicros, event.atMicros() - sentMicros.getOrDefault(event.first(), 0L));
-            }
+            
 
-            @Override
-            public void sent(long atMicros, int from, int to, SimMessage message) {
-                clientMessages += group.isReplica(from) && group.isReplica(to) ? 0 : 1;
-                if (message instanceof SimMessage.Request request && !group.isReplica(from)) {
+            private void onSent(Sent event) {
+                clientMessages += group.isReplica(event.from()) && group.isReplica(event.to()) ? 0 : 1;
+                if (event.message() instanceof SimMessage.Request request && !group.isReplica(event.from())) {
                     requests.add(request.bytes());
                 }
             }
 
-            @Override
-            public void blamed(long atMicros, int client, ReplicaFault fault) {
-                blamed.add(fault);
-            }
+            
         });
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Check.Answered;
+import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.group.RunLog.TraceEvent;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
@@ -30,7 +30,7 @@ class RunLogTest {
     }
 
     private static void answer(RunLog log, String leaf) {
-        log.answered(new Answered(7, 4, new OperationId(CLIENT, 1), List.of()), ByteString.copyFromUtf8(leaf));
+        log.publish(new Answered(7, 4, new OperationId(CLIENT, 1), List.of(), ByteString.copyFromUtf8(leaf)));
     }
 
     @Test

@@ -16,8 +16,11 @@ import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
-import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Blamed;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.TimeSpan;
@@ -51,14 +54,17 @@ class SimClientTest {
         group.observe(checks);
         group.observe(new Observer() {
             @Override
-            public void asked(Signed event) {
-                signed.add(event);
+public void on(SimEvent event) {
+if (event instanceof Signed signedEvent) {
+                signed.add(signedEvent);
+            } else if (event instanceof Blamed blamedEvent) {
+                blamed.add(blamedEvent.fault());
             }
+}
 
-            @Override
-            public void blamed(long atMicros, int client, ReplicaFault fault) {
-                blamed.add(fault);
-            }
+
+
+            
         });
     }
 
@@ -117,10 +123,8 @@ class SimClientTest {
         int client = 4;
         group.network().setReachability((from, to) -> !(deaf[0] && to == client));
         group.after(300_000, () -> deaf[0] = false);
-        group.observe(new Observer() {
-            @Override
-            public void sent(long atMicros, int from, int to, SimMessage message) {
-                if (message instanceof SimMessage.Answer answer
+        group.observe(event -> {
+if (event instanceof Sent sent && sent.message() instanceof SimMessage.Answer answer
                         && SignedReplies.verify(
                                         answer.reply(),
                                         group.identities().genesis(),
@@ -129,8 +133,7 @@ class SimClientTest {
                                 .isEmpty()) {
                     recalled.add(answer.reply());
                 }
-            }
-        });
+});
         runWell();
         assertTrue(recalled.size() >= 2, "expected f+1 memories, got " + recalled.size());
         assertEquals(List.of(), blamed);
@@ -147,12 +150,11 @@ class SimClientTest {
                         eager,
                         SETTINGS.withPendingEnvelopesMax(32)));
         List<SimMessage> messages = new ArrayList<>();
-        crowded.observe(new Observer() {
-            @Override
-            public void sent(long atMicros, int from, int to, SimMessage message) {
-                messages.add(message);
-            }
-        });
+        crowded.observe(event -> {
+if (event instanceof Sent sent) {
+messages.add(sent.message());
+}
+});
         assertTrue(crowded.run(MINUTE_MICROS), crowded.toString());
         assertTrue(messages.stream().anyMatch(SimMessage.Refusal.class::isInstance));
     }

@@ -12,9 +12,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Invariants;
-import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
@@ -103,12 +102,11 @@ class SimGroupTest {
     @Test
     void aBugThatATimerBringsOutStopsItsReplicaAndNotTheRun() {
         SimGroup group = group(1, 4);
-        group.observe(new Observer() {
-            @Override
-            public void held(long atMicros, int replicaId, ResourceUsage usage) {
-                Invariants.check(replicaId != 2, "a slip that shows in seat %s only", replicaId);
-            }
-        });
+        group.observe(event -> {
+if (event instanceof UsageSampled sampled) {
+Invariants.check(sampled.replicaId() != 2, "a slip that shows in seat %s only", sampled.replicaId());
+}
+});
         assertTrue(group.run(HOUR_MICROS));
         List<String> own = violations(group).stream()
                 .filter(found -> found.invariant().equals("I0"))
@@ -123,14 +121,11 @@ class SimGroupTest {
     void anErrorOfAServicesOwnStopsItsReplicaAndNotTheRun() {
         for (Error bug : List.of(new AssertionError("a slip"), new StackOverflowError("a slip"))) {
             SimGroup group = group(1, 4);
-            group.observe(new Observer() {
-                @Override
-                public void held(long atMicros, int replicaId, ResourceUsage usage) {
-                    if (replicaId == 2) {
+            group.observe(event -> {
+if (event instanceof UsageSampled sampled && sampled.replicaId() == 2) {
                         throw bug;
                     }
-                }
-            });
+});
             assertTrue(group.run(HOUR_MICROS));
             assertTrue(violations(group).stream().anyMatch(found -> found.what().equals("own bug: " + bug)));
             assertTrue(group.replica(2).isCrashed());

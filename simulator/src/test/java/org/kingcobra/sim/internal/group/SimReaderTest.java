@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.sim.check.Check.Read;
-import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent.Read;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.report.Mark;
@@ -49,17 +49,16 @@ class SimReaderTest {
 
     @Test
     void inAGroupThatIsWellEveryReadIsAnsweredOutsideTheOrderAndQuickly() {
-        group.observe(new Observer() {
-            @Override
-            public void read(Read event) {
-                reads.add(event);
-            }
-        });
+        group.observe(event -> {
+if (event instanceof Read read) {
+reads.add(read);
+}
+});
         runWell();
         assertTrue(reads.size() > 60, "fast reads: " + reads.size());
         assertEquals(0, group.marks().count(Mark.READ_IN_ORDER));
         assertTrue(reads.stream()
-                .allMatch(read -> read.answeredMicros() - read.askedMicros()
+                .allMatch(read -> read.atMicros() - read.askedMicros()
                         < ClientPace.of(0, SETTINGS).readMicros()));
     }
 
@@ -67,20 +66,21 @@ class SimReaderTest {
     void aReplicaWithoutMemoryAnswersNoReadBeforeItIsSeated() {
         List<String> answeredUnseated = new ArrayList<>();
         long[] counts = new long[2];
-        group.observe(new Observer() {
-            @Override
-            public void sent(long atMicros, int from, int to, SimMessage message) {
+        group.observe(event -> {
+if (event instanceof Sent sent) {
+long atMicros = sent.atMicros();
+SimMessage message = sent.message();
                 SimReplica amnesiac = group.replica(AMNESIAC);
                 boolean isUnseated = !amnesiac.isCrashed() && !amnesiac.hasRejoined() && atMicros > 30_000;
-                if (message instanceof SimMessage.Read && to == AMNESIAC && isUnseated) {
+                if (message instanceof SimMessage.Read && sent.to() == AMNESIAC && isUnseated) {
                     counts[0]++;
-                } else if (message instanceof SimMessage.ReadAnswer && from == AMNESIAC && isUnseated) {
+                } else if (message instanceof SimMessage.ReadAnswer && sent.from() == AMNESIAC && isUnseated) {
                     answeredUnseated.add("at " + atMicros);
-                } else if (message instanceof SimMessage.ReadAnswer && from == AMNESIAC && atMicros > 30_000) {
+                } else if (message instanceof SimMessage.ReadAnswer && sent.from() == AMNESIAC && atMicros > 30_000) {
                     counts[1]++;
                 }
-            }
-        });
+}
+});
         group.after(30_000, () -> {
             group.crash(AMNESIAC);
             group.restart(AMNESIAC, DiskOutcome.LOST_DIRECTORY);

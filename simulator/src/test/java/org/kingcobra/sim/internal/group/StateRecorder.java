@@ -7,6 +7,10 @@ import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.CheckpointStable;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.StateHashed;
 
 /** Which states replicas were given and which they have come to at each checkpoint. */
 public final class StateRecorder implements Observer {
@@ -15,19 +19,21 @@ public final class StateRecorder implements Observer {
     private final TreeMap<Integer, Long> stable = new TreeMap<>();
 
     @Override
-    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
-        restores.merge(replicaId, 1L, Long::sum);
+public void on(SimEvent event) {
+if (event instanceof Restored restored) {
+        restores.merge(restored.replicaId(), 1L, Long::sum);
+    } else if (event instanceof StateHashed hashed) {
+        states.computeIfAbsent(hashed.replicaId(), unused -> new TreeMap<>()).put(hashed.sequence(), hashed.state());
+    } else if (event instanceof CheckpointStable stableEvent) {
+        stable.put(stableEvent.replicaId(), stableEvent.sequence());
     }
+}
 
-    @Override
-    public void summarised(long atMicros, int replicaId, long sequence, Digest state) {
-        states.computeIfAbsent(replicaId, unused -> new TreeMap<>()).put(sequence, state);
-    }
 
-    @Override
-    public void stabilised(long atMicros, int replicaId, long sequence) {
-        stable.put(replicaId, sequence);
-    }
+
+    
+
+    
 
     long stable(int replicaId) {
         return stable.getOrDefault(replicaId, 0L);

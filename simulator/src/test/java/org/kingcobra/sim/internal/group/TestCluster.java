@@ -22,7 +22,6 @@ import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.byzantine.TwinScenario;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork.Reachability;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 import org.kingcobra.testing.ShareOfTries;
 
 /** A group on which an attack is played, and what must hold after any: the same whatever the attack. */

@@ -12,6 +12,8 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** What replicas have ever said for a slot, over all crashes and incarnations, whoever has heard it. */
@@ -27,14 +29,14 @@ final class VoteRecorder implements Observer {
     private final TreeSet<Integer> givenBatches = new TreeSet<>();
 
     @Override
-    public void sent(long atMicros, int from, int to, SimMessage message) {
-        if (message instanceof SimMessage.Ordering ordering) {
-            said(from, ordering.message());
+public void on(SimEvent event) {
+if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+            said(sent.from(), ordering.message());
             if (ordering.message() instanceof Message.FoundBatch) {
-                givenBatches.add(to);
+                givenBatches.add(sent.to());
             }
         }
-    }
+}
 
     private void said(int from, Message message) {
         if (message instanceof Message.Propose propose) {

@@ -112,14 +112,15 @@ class TimelineTest {
                 .findFirst()
                 .orElseThrow();
         assertTrue(first.what().matches("executes 1 .*, unlike replica [0-3]"), first.what());
-        assertEquals("violates I1, that correct replicas agree, batch by batch", ReportText.headline(report));
+        assertEquals("violates I1 agreement: correct replicas agree, batch by batch", ReportText.headline(report));
     }
 
     @Test
     void eachInvariantIsDocumented() throws IOException {
         String documented = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/cli.md"));
-        for (int i = 0; i < Violation.INVARIANTS.size(); i++) {
-            String line = "| I" + i + " | " + Violation.INVARIANTS.get(i) + " |";
+        for (int i = 0; i <= Violation.LAST_INVARIANT; i++) {
+Violation sample = new Violation("I" + i, 0, 0, 0, "");
+String line = "| " + sample.label().replace(" ", " `") + "` | " + sample.statement() + " |";
             assertTrue(documented.contains(line), line);
         }
     }

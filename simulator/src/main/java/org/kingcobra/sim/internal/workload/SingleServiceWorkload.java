@@ -1,0 +1,78 @@
+package org.kingcobra.sim.internal.workload;
+
+import java.util.List;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+
+/** The base of the built-in workloads that have one service, and no state beside that of their model. */
+abstract class SingleServiceWorkload implements Workload {
+    private final String name;
+    private final int weight;
+    private final Size size;
+
+    SingleServiceWorkload(String name, int weight, Size size) {
+        this.name = name;
+        this.weight = weight;
+        this.size = size;
+    }
+
+    abstract Mount mount();
+
+    abstract Actor actor(int client, RandomStream random);
+
+    /** A new model, in the first state of the service. */
+    abstract Model model();
+
+    List<Check> invariants(Violations findings, Model.Order order) {
+        return List.of();
+    }
+
+    @Override
+    public final String name() {
+        return name;
+    }
+
+    @Override
+    public final Size size() {
+        return size;
+    }
+
+    @Override
+    public final int lots() {
+        return weight;
+    }
+
+    @Override
+    public final Session begin(Setting setting) {
+        SingleServiceWorkload workload = this;
+        return new Session() {
+            @Override
+            public List<Mount> mounts() {
+                return List.of(mount());
+            }
+
+            @Override
+            public Actor actor(int client, RandomStream random) {
+                return workload.actor(client, random);
+            }
+
+            @Override
+            public Model model() {
+                return workload.model();
+            }
+
+            @Override
+            public List<Check> invariants(Violations findings, Model.Order order) {
+                return workload.invariants(findings, order);
+            }
+        };
+    }
+}
