@@ -26,15 +26,15 @@ final class MoneyInvariants implements Check {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof RunEnded ended) {
+            onRunEnded(ended);
+        }
+    }
 
-private void onExecuted(Executed event) {
+    private void onExecuted(Executed event) {
         if (event.sequence() == book.sequence() && event.sequence() > checked) {
             checked = event.sequence();
             Ledger ledger = event.host().service(Ledger.class);

@@ -37,20 +37,20 @@ final class SensorInvariants implements Check {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-if (executed.sequence() <= checked) {
-            return; // by another replica, which came to the same
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            if (executed.sequence() <= checked) {
+                return; // by another replica, which came to the same
+            }
+            checked = executed.sequence();
+            String topic = FusionService.topic(config.channel());
+            executed.execution().leaves().stream()
+                    .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
+                    .map(SensorInvariants::closed)
+                    .forEach(round -> judge(executed, round));
+            accuracy(executed);
         }
-        checked = executed.sequence();
-        String topic = FusionService.topic(config.channel());
-        executed.execution().leaves().stream()
-                .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
-                .map(SensorInvariants::closed)
-                .forEach(round -> judge(executed, round));
-        accuracy(executed);
-}
-}
+    }
 
     private static ClosedRound closed(Answer told) {
         try {

@@ -54,10 +54,10 @@ class DownReplicasTest {
         Scenario scenario = Scenario.parse("v2:" + replicas + SETTINGS + HEAL_MICROS + ":beyond:" + crashes);
         AtomicLong last = new AtomicLong();
         Simulation.run(scenario, Workloads.named("counter"), event -> {
-if (event instanceof Answered answered && answered.atMicros() < HEAL_MICROS) {
-                    last.set(answered.atMicros());
-                }
-});
+            if (event instanceof Answered answered && answered.atMicros() < HEAL_MICROS) {
+                last.set(answered.atMicros());
+            }
+        });
         return last.get() > GOES_ON_AFTER_MICROS;
     }
 

@@ -181,21 +181,15 @@ class DrawnSchedulesTest {
         missing.addAll(EnumSet.allOf(ClientFaultKind.class));
         Observer watcher = new Observer() {
             @Override
-public void on(SimEvent event) {
-if (event instanceof CrashInjected injected) {
-                missing.remove(injected.point());
-            } else if (event instanceof Restarted restarted) {
-                missing.remove(restarted.disk());
-            } else if (event instanceof ClientMisbehaved misbehaved) {
-                missing.remove(misbehaved.kind());
+            public void on(SimEvent event) {
+                if (event instanceof CrashInjected injected) {
+                    missing.remove(injected.point());
+                } else if (event instanceof Restarted restarted) {
+                    missing.remove(restarted.disk());
+                } else if (event instanceof ClientMisbehaved misbehaved) {
+                    missing.remove(misbehaved.kind());
+                }
             }
-}
-
-
-
-            
-
-            
         };
         for (long seed = 0; seed < RARE_WITHIN && !missing.isEmpty(); seed++) {
             Scenario scenario = Simulation.generate(seed, 4);

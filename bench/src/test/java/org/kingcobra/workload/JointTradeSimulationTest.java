@@ -325,8 +325,8 @@ class JointTradeSimulationTest {
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed && executed.sequence() == sequence) {
+        public void on(SimEvent event) {
+            if (event instanceof Executed executed && executed.sequence() == sequence) {
                 Ledger ledger = executed.host().service(Ledger.class);
                 assertEquals(
                         holders,
@@ -337,6 +337,6 @@ if (event instanceof Executed executed && executed.sequence() == sequence) {
                 SEEN.add("compared");
                 sequence = 0;
             }
-}
+        }
     }
 }

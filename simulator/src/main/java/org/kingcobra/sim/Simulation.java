@@ -18,13 +18,13 @@ import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
 
 /**
- * Runs scenarios: a safety phase, in which faults happen as planned, then all faults end, and every correct client must get its
- * answers, and all correct replicas converge, within a bound of virtual time. Pure: equal scenarios give equal reports.
+ * Draws and runs scenarios. In a first phase the planned faults happen. Then all faults end, and within a bound of
+ * virtual time every correct client must get its replies and all correct replicas must converge. Equal scenarios give
+ * equal reports.
  */
 public final class Simulation {
-    
 
-    /** While there are faults. */
+    /** The number of clock readings during the phase of faults. */
     private static final int READINGS_WHERE_TIME_IS_NEEDED = 10;
 
     private static final int ONE_IN_SIGNS_FOR_REAL = 100;
@@ -33,16 +33,22 @@ public final class Simulation {
     /** In a third of the schedules, several instances share each client's key. */
     private static final List<Integer> INSTANCES = List.of(1, 1, 1, 1, 2, 3);
 
-    
-
     private Simulation() {}
 
-    /** The scenario of a seed, by the default generator. */
+    /**
+     * Draws the scenario of a seed, with a drawn workload.
+     *
+     * @throws IllegalArgumentException if the number of replicas is out of range
+     */
     public static Scenario generate(long seed, int replicas) {
         return generate(seed, replicas, Workloads.draw(RandomStream.named(seed, "workload")));
     }
 
-    /** As {@link #generate(long, int)}, with a workload by its name. */
+    /**
+     * As {@link #generate(long, int)}, with a workload by its name.
+     *
+     * @throws IllegalArgumentException if no workload has this name
+     */
     public static Scenario generate(long seed, int replicas, String workloadName) {
         return generate(seed, replicas, Workloads.named(workloadName));
     }
@@ -53,21 +59,30 @@ public final class Simulation {
         Swarm swarm = Swarm.draw(random, replicas);
 
         FaultPlan plan = PlanGenerator.generate(random, swarm);
-        Scenario drawn = Scenario.builder().replicas(replicas).seed(seed).workload(workload.name()).settings(swarm.settings()
+        Scenario drawn = Scenario.builder()
+                .replicas(replicas)
+                .seed(seed)
+                .workload(workload.name())
+                .settings(swarm.settings()
                         .with(Swarm.shortcuts(RandomStream.named(seed, "shortcuts")))
                         .withDeferralBytesMax(Swarm.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
                         .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover")))
-                        .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term")))).load(load(random, swarm)
-                        .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES))).healAtMicros(swarm.healAtMicros()).plan(plan).deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload)).build();
+                        .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term"))))
+                .load(load(random, swarm)
+                        .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)))
+                .healAtMicros(swarm.healAtMicros())
+                .plan(plan)
+                .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload))
+                .build();
         return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0 ? FaultFreeRuns.of(drawn) : drawn;
     }
 
-    /** Makes the last seats of a scenario spare. The group then grows by them and shrinks again. */
+    /** Makes the last replicas of a scenario spare. The group then grows by them and shrinks again. */
     public static Scenario reconfiguring(Scenario scenario, int spareReplicas) {
         return scenario.with(scenario.deployment().withSpareReplicas(spareReplicas));
     }
 
-    /** Mostly as in production; clocks that are told cost messages, and real signatures cost time, so most runs have none. */
+    /** Draws a deployment. Clock readings cost messages and real signatures cost time, so most runs have neither. */
     private static Deployment deployment(RandomStream random, Swarm swarm, Workload workload) {
         Durability durability = random.pick(List.of(
                 Durability.DURABLE, Durability.DURABLE, Durability.DURABLE, Durability.ASYNC, Durability.MEMORY));
@@ -95,27 +110,30 @@ public final class Simulation {
                 swarm.clients(), swarm.operationsPerClient(), perEnvelope, swarm.healAtMicros() / envelopes);
     }
 
-    /** Runs it with the workload that it names. */
+    /**
+     * Runs a scenario with the workload that it names.
+     *
+     * @throws IllegalArgumentException if no workload has this name
+     */
     public static SimReport run(Scenario scenario) {
         return run(scenario, Workloads.named(scenario.workload()));
     }
 
-    /** Runs it with a workload of the caller's own, in the size that the scenario says. */
+    /** Runs a scenario with a workload of the caller's own, resized to the scenario's load. */
     public static SimReport run(Scenario scenario, Workload workload) {
         return run(scenario, workload, event -> {});
     }
 
-/** As {@link #run(Scenario, Workload)}, and passes each event of the run to an observer. */
-public static SimReport run(Scenario scenario, Workload workload, Observer observer) {
-return new SimRun(scenario, workload).run(observer);
-}
-
-    
+    /** As {@link #run(Scenario, Workload)}, and passes each event of the run to an observer. */
+    public static SimReport run(Scenario scenario, Workload workload, Observer observer) {
+        return new SimRun(scenario, workload).run(observer);
+    }
 
     /**
-     * A smaller scenario that violates the same invariant as the report does first.
+     * Searches for a smaller scenario that violates the report's first invariant.
      *
-     * @param runs the most that may be spent
+     * @param failing a report with at least one violation
+     * @param runs the most runs that the search may take
      */
     public static Scenario shrink(SimReport failing, int runs) {
         String invariant = failing.violations().get(0).invariant();
@@ -125,18 +143,4 @@ return new SimRun(scenario, workload).run(observer);
                         .anyMatch(violation -> violation.invariant().equals(invariant)),
                 runs);
     }
-
-    
-
-    
-
-    
-
-
-
-
-
-    
-
-
 }

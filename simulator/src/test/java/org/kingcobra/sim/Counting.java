@@ -5,7 +5,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 
-/** Counts its commands, and answers how many there were; to be broken by those who extend it. */
+/** Counts its commands and replies with the count. Tests extend it to break it. */
 public class Counting implements StateMachine {
     protected long count;
 

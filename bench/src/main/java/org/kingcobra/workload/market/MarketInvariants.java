@@ -66,15 +66,15 @@ final class MarketInvariants implements Check {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Signed signed) {
-onSigned(signed);
-} else if (event instanceof Executed executed) {
-onExecuted(executed);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Signed signed) {
+            onSigned(signed);
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        }
+    }
 
-private void onSigned(Signed event) {
+    private void onSigned(Signed event) {
         if (!event.honest()) {
             dishonest.add(event.envelope().client());
         }

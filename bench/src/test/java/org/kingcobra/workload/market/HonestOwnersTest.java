@@ -54,7 +54,15 @@ class HonestOwnersTest {
         ClientLoad load = new ClientLoad(CLIENTS, operationsEach, TOGETHER, THINK_MICROS);
         int runs = 0;
         while (deeds(tally) < deedsMin || tally.of(Kind.CONVICTIONS) == 0) {
-            Scenario scenario = Scenario.builder().replicas(4).seed(runs++).workload(market.name()).settings(SETTINGS).load(load).healAtMicros(0).plan(FaultPlan.EMPTY).build()
+            Scenario scenario = Scenario.builder()
+                    .replicas(4)
+                    .seed(runs++)
+                    .workload(market.name())
+                    .settings(SETTINGS)
+                    .load(load)
+                    .healAtMicros(0)
+                    .plan(FaultPlan.EMPTY)
+                    .build()
                     .with(Deployment.PLAIN.withClockMicros(CLOCK_MICROS));
             SimReport report = Simulation.run(scenario, market);
             assertEquals(List.of(), report.violations(), scenario.toString());

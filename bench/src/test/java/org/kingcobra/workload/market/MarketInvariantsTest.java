@@ -72,7 +72,7 @@ class MarketInvariantsTest {
             }
 
             @Override
-            public OptionalLong placeOf(OperationId id, RequestedOperation operation) {
+            public OptionalLong positionOf(OperationId id, RequestedOperation operation) {
                 return OptionalLong.empty();
             }
         };

@@ -14,14 +14,14 @@ import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.Limits;
 
-/** The services as a plain program in one thread that executes each operation once, in the group's order. */
+/** A sequential model of the services. It executes each operation once, in the group's order. */
 @FunctionalInterface
 public interface Model {
-    /** Predicts nothing. */
+    /** A model that predicts nothing. */
     Model NONE = (service, command) -> Optional.empty();
 
     /**
-     * What the operation must answer; empty if the model does not know.
+     * Executes an operation and returns the reply that it must have; empty if the model does not know.
      *
      * @param service the tag of a mounted service
      */
@@ -32,23 +32,23 @@ public interface Model {
         return false;
     }
 
-    /** What the operation was answered in the group, whether or not the model knows what it must be; each once and in order. */
+    /** Receives the group's actual reply to each operation, once and in order, after {@link #apply}. */
     default void answered(int service, Ordered command, Reply reply) {}
 
-    /** Agreed time has advanced, by a command of a replica's; services hear of it then, too. */
+    /** Is called when a replica's clock reading has advanced the agreed time, as a service is. */
     default void onTime(long agreedTimeMicros) {}
 
-    /** A state machine as its own model: executed once and in order it must answer as it does in the group. */
+    /** A state machine as its own model. Executed once and in order, it must reply as it does in the group. */
     static Model of(StateMachine machine) {
         return of(machine, (operation, thrown) -> {});
     }
 
-    /** As {@link #of(StateMachine)}; tells of each operation at which the machine throws. */
+    /** As {@link #of(StateMachine)}, and reports each operation at which the machine throws. */
     static Model of(StateMachine machine, BiConsumer<OperationId, Throwable> thrown) {
         return (service, command) -> Optional.of(answer(machine, command, thrown));
     }
 
-    /** As the host of a replica does, also where the machine throws, or answers more than a client is told. */
+    /** Replies as a replica does, also if the machine throws or its result is too large. */
     @SuppressWarnings("IllegalCatch") // the boundary to services that others write
     private static Reply answer(StateMachine machine, Ordered command, BiConsumer<OperationId, Throwable> thrown) {
         try {
@@ -64,10 +64,10 @@ public interface Model {
 
     /** The order in which a group has executed operations. */
     interface Order {
-        /** The last batch of which everything was told; below 0 once the group has left the order. */
+        /** The last batch that the model has executed; negative once a reply has differed from the model's. */
         long lastSequence();
 
-        /** The place of an operation among all that were executed; empty if it was not, or another under its number. */
-        OptionalLong placeOf(OperationId id, RequestedOperation operation);
+        /** The index of an operation among all executed ones; empty if it was not executed under this id. */
+        OptionalLong positionOf(OperationId id, RequestedOperation operation);
     }
 }

@@ -64,7 +64,8 @@ public sealed interface SimEvent {
      * @param envelopes the batch, in its order
      * @param host the replica's executor after the batch; an observer must not change it
      */
-    record Executed(long atMicros, int replicaId, List<ByteString> envelopes, Execution execution, BatchExecutor host) implements AtReplica {
+    record Executed(long atMicros, int replicaId, List<ByteString> envelopes, Execution execution, BatchExecutor host)
+            implements AtReplica {
         public Executed {
             envelopes = ImmutableList.copyOf(envelopes);
         }
@@ -126,7 +127,8 @@ public sealed interface SimEvent {
      *
      * @param first the first operation of the envelope
      */
-    record ReplyReceived(long atMicros, int node, int replica, OperationId first, SignedReply reply) implements SimEvent {}
+    record ReplyReceived(long atMicros, int node, int replica, OperationId first, SignedReply reply)
+            implements SimEvent {}
 
     /**
      * An honest client has accepted the replies to an envelope.
@@ -134,7 +136,8 @@ public sealed interface SimEvent {
      * @param replies the replies to operations with consecutive numbers
      * @param leaf the bytes that the replicas have signed
      */
-    record Answered(long atMicros, int node, OperationId first, List<Reply> replies, ByteString leaf) implements SimEvent {
+    record Answered(long atMicros, int node, OperationId first, List<Reply> replies, ByteString leaf)
+            implements SimEvent {
         public Answered {
             replies = ImmutableList.copyOf(replies);
         }
@@ -146,7 +149,8 @@ public sealed interface SimEvent {
     }
 
     /** An honest client has accepted the reply to a read, which it had sent at {@code askedMicros}. */
-    record Read(int node, long askedMicros, long atMicros, RequestedOperation operation, Reply reply) implements SimEvent {}
+    record Read(int node, long askedMicros, long atMicros, RequestedOperation operation, Reply reply)
+            implements SimEvent {}
 
     /** An honest client has found that a replica's reply contradicts those of f+1 others. */
     record Blamed(long atMicros, int node, ReplicaFault fault) implements SimEvent {}

@@ -7,51 +7,65 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that must never be.
+ * A breach of an invariant.
  *
- * @param invariant I1 to I26, or I0 for a bug of our own that stopped somebody
- * @param node where it was seen: a seat, or a client after the seats; {@link #NOWHERE} if at no single one
- * @param sequence the batch that it is about; 0 if about none
- * @param what one sentence
+ * @param invariant I1 to I26, or I0 for a bug in the library that stopped a replica
+ * @param atMicros the virtual time of the breach
+ * @param node the replica or client at which it was seen; {@link #NOWHERE} if at no single one
+ * @param sequence the batch that it concerns; 0 if it concerns none
+ * @param what one sentence that describes it
  * @param details lines that show its cause, such as a stack trace; a report then leaves out the violations that follow
  */
 public record Violation(String invariant, long atMicros, int node, long sequence, String what, List<String> details) {
     public static final int NOWHERE = -1;
 
     /** The number of the last invariant. */
-public static final int LAST_INVARIANT = 26;
+    public static final int LAST_INVARIANT = 26;
 
-private record Rule(String name, String statement) {}
+    private record Rule(String name, String statement) {}
 
     /** The invariants by number, from I0 on. */
     private static final List<Rule> RULES = ImmutableList.of(
-new Rule("no-library-bug", "no bug in the library stops a replica"),
-new Rule("agreement", "correct replicas agree, batch by batch"),
-new Rule("validity", "nothing is executed that its client has not signed"),
-new Rule("exactly-once", "no operation is executed twice"),
-new Rule("no-double-spend", "no coin is in two places"),
-new Rule("money-is-conserved", "every minted coin is held or was destroyed"),
-new Rule("correct-replies", "every answer is the one that the service gives alone and in order"),
-new Rule("linearizability", "an operation that ended before another began is ordered before it"),
-new Rule("durability", "an acknowledged operation is never lost"),
-new Rule("liveness", "once faults have ended, every client is answered and all correct replicas converge"),
-new Rule("no-false-accusation", "no honest replica is accused"),
-new Rule("faults-are-reported", "a replica is reported if it equivocates, proposes a forged envelope, or sends a reply that f+1 contradict"),
-new Rule("fusion-is-sound", "a fused value is within the readings of the honest sensors, and holds the truth if all of them were received"),
-new Rule("bounded-resources", "other nodes cannot make a replica use unbounded memory or disk"),
-new Rule("determinism", "equal seeds give equal runs"),
-new Rule("votes-are-kept", "an honest replica's votes never contradict its earlier ones, and it can prove each decision that it sends"),
-new Rule("agreed-time", "agreed time is the one that the ordered readings give"),
-new Rule("service-never-throws", "a service refuses what it cannot do: it does not throw, and a refusal changes nothing"),
-new Rule("voters-are-consistent", "correct replicas judge a batch alike, and begin a membership together"),
-new Rule("no-needless-leader-change", "a correct leader is replaced only when it was late"),
-new Rule("deadlines-are-met", "everything with a deadline ends at it, and money goes where it was promised"),
-new Rule("test-invariant", "the test's own invariants hold after every operation"),
-new Rule("version-switch", "a service switches only to a version that all voters have announced, or a quorum after the authority's order"),
-new Rule("release-is-compatible", "a new release can continue the history of the earlier one"),
-new Rule("no-false-conviction", "the group's record convicts no honest replica"),
-new Rule("full-terms", "with timely links and no faulty replica, no leader is replaced before its term ends"),
-new Rule("fair-shares", "with timely links and no faulty replica, each correct client gets its share"));
+            new Rule("no-library-bug", "no bug in the library stops a replica"),
+            new Rule("agreement", "correct replicas agree, batch by batch"),
+            new Rule("validity", "nothing is executed that its client has not signed"),
+            new Rule("exactly-once", "no operation is executed twice"),
+            new Rule("no-double-spend", "no coin is in two places"),
+            new Rule("money-is-conserved", "every minted coin is held or was destroyed"),
+            new Rule("correct-replies", "every answer is the one that the service gives alone and in order"),
+            new Rule("linearizability", "an operation that ended before another began is ordered before it"),
+            new Rule("durability", "an acknowledged operation is never lost"),
+            new Rule("liveness", "once faults have ended, every client is answered and all correct replicas converge"),
+            new Rule("no-false-accusation", "no honest replica is accused"),
+            new Rule(
+                    "faults-are-reported",
+                    "a replica is reported if it equivocates, proposes a forged envelope, or sends a reply that f+1 contradict"),
+            new Rule(
+                    "fusion-is-sound",
+                    "a fused value is within the readings of the honest sensors, and holds the truth if all of them were received"),
+            new Rule("bounded-resources", "other nodes cannot make a replica use unbounded memory or disk"),
+            new Rule("determinism", "equal seeds give equal runs"),
+            new Rule(
+                    "votes-are-kept",
+                    "an honest replica's votes never contradict its earlier ones, and it can prove each decision that it sends"),
+            new Rule("agreed-time", "agreed time is the one that the ordered readings give"),
+            new Rule(
+                    "service-never-throws",
+                    "a service refuses what it cannot do: it does not throw, and a refusal changes nothing"),
+            new Rule("voters-are-consistent", "correct replicas judge a batch alike, and begin a membership together"),
+            new Rule("no-needless-leader-change", "a correct leader is replaced only when it was late"),
+            new Rule(
+                    "deadlines-are-met", "everything with a deadline ends at it, and money goes where it was promised"),
+            new Rule("test-invariant", "the test's own invariants hold after every operation"),
+            new Rule(
+                    "version-switch",
+                    "a service switches only to a version that all voters have announced, or a quorum after the authority's order"),
+            new Rule("release-is-compatible", "a new release can continue the history of the earlier one"),
+            new Rule("no-false-conviction", "the group's record convicts no honest replica"),
+            new Rule(
+                    "full-terms",
+                    "with timely links and no faulty replica, no leader is replaced before its term ends"),
+            new Rule("fair-shares", "with timely links and no faulty replica, each correct client gets its share"));
 
     public Violation {
         checkArgument(
@@ -71,18 +85,18 @@ new Rule("fair-shares", "with timely links and no faulty replica, each correct c
     }
 
     /** The number and the short name of the invariant, such as {@code I17 service-never-throws}. */
-public String label() {
-return invariant + " " + rule().name();
-}
+    public String label() {
+        return invariant + " " + rule().name();
+    }
 
-/** The statement of the invariant, as one clause. */
-public String statement() {
-return rule().statement();
-}
+    /** The statement of the invariant, as one clause. */
+    public String statement() {
+        return rule().statement();
+    }
 
-private Rule rule() {
-return RULES.get(Integer.parseInt(invariant.substring(1)));
-}
+    private Rule rule() {
+        return RULES.get(Integer.parseInt(invariant.substring(1)));
+    }
 
     @Override
     public String toString() {

@@ -5,9 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The violations of a run; of each invariant the first ones. */
+/** Collects the violations of a run. It keeps the first few of each invariant. */
 public final class Violations {
-    /** What follows from the first violations of an invariant tells nobody more. */
+    /** The most violations that are kept for one invariant. Later ones mostly follow from the first. */
     public static final int EACH_MAX = 3;
 
     private final List<Violation> violations = new ArrayList<>();
@@ -23,7 +23,7 @@ public final class Violations {
         return counts.containsKey(invariant);
     }
 
-    /** The earliest first. */
+    /** The kept violations, the earliest first. */
     public List<Violation> list() {
         return violations.stream()
                 .sorted(Comparator.comparingLong(Violation::atMicros))

@@ -1,54 +1,57 @@
 package org.kingcobra.sim.fault;
 
-/** What a Byzantine replica does. A seat may have several at once. */
+/** The ways in which a Byzantine replica misbehaves. A replica may have several at once. */
 public enum Behaviour {
-    /** As leader proposes one batch to some and another to the rest. */
+    /** As leader, proposes one batch to some replicas and another to the rest. */
     EQUIVOCATOR,
-    /** As leader proposes something else to a replica that may have forgotten what it was. */
+    /** As leader, sends a different proposal to a replica that may have forgotten the first. */
     RECANTING,
-    /** As leader keeps to itself what was voted for, and comes out with it when the others have come to something else. */
+    /** As leader, hides a lock, and reveals it after the others have voted for another value. */
     HOARDER,
     /** Proposes envelopes that no client has signed. */
     FORGER,
-    /** Says nothing at all. */
+    /** Sends nothing at all. */
     SILENT,
-    /** Says nothing where it leads. */
+    /** Sends no PROPOSE and no SYNC. */
     SILENT_LEADER,
-    /** Speaks to some, never to the others. */
+    /** Sends messages to some peers, and never to the others. */
     SELECTIVE,
     /** Sends its proposals, the batches that peers fetch, and its SYNC as late as it may. */
     SLOW_LEADER,
-    /** Says again what it, or anybody, said before. */
+    /** Repeats earlier messages, its own and those of others. */
     REPLAYER,
-    /** Sends what cannot be read. */
+    /** Sends random bytes and messages with absurd fields. */
     GARBAGE,
-    /** Gives another state, or one that nobody has come to, or other decisions, to who catches up. */
+    /** Sends a lagging replica a wrong or invented state, or wrong decisions. */
     FALSE_STATE,
-    /** Hides, or ages, what it knows from a new leader. */
+    /** Hides its locks from a new leader, or shows outdated ones. */
     FALSE_STOP_DATA,
     /** Starts a regency from a chosen, altered or incomplete set of STOPDATAs, and proposes as if none bound it. */
     FALSE_SYNC,
     /** Votes for two values. */
     DOUBLE_VOTER,
-    /** Speaks in another's name. */
+    /** Sends votes in the name of other replicas. */
     IMPERSONATOR,
-    /** Tells a time that is not. */
+    /** Sends false clock readings. */
     FALSE_TIME,
-    /** Speaks of regencies and sequences long past. */
+    /** Misreports its progress, and answers reads from an old state. */
     STALE,
     /** Sends another batch under a vote for its digest, also one that differs in a byte of one signature alone. */
     TWIN_PROPOSALS,
     /** Sends some peers votes whose signatures are not valid. */
     INVALID_SIGNATURES,
-    /** Answers clients and reads with what was not executed. */
+    /** Answers commands and reads with false results. */
     FALSE_REPLIES,
-    /** Votes, and keeps the batches to itself. */
+    /** Votes, but withholds batches and states from one peer. */
     WITHHOLDING,
     /** As leader never orders one client's envelopes. */
     CENSOR,
-    /** Changes single fields of what it sends. */
+    /** Changes single fields of its messages. */
     MUTATOR,
-    /** With all others who do this: as leader tells one batch to some and another to the rest, and all vote for each with whom it was told to. */
+    /**
+     * Equivocates together with all other colluders. Each votes towards each replica for the batch that this replica
+     * was sent.
+     */
     COLLUSION,
     /** Suspects every leader, towards some peers or all. */
     FALSE_SUSPICION,

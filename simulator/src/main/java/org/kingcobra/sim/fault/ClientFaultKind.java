@@ -1,20 +1,23 @@
 package org.kingcobra.sim.fault;
 
-/** How a dishonest client behaves. Whatever it signs is signed; nobody waits for its operations to end. */
+/**
+ * The ways in which a Byzantine client misbehaves. Its signed envelopes may be executed, but the run does not wait for
+ * them.
+ */
 public enum ClientFaultKind {
-    /** Asks different replicas for different operations under one number. */
+    /** Sends different operations under one number to different replicas. */
     CONFLICTING,
-    /** Asks one replica only, and once. */
+    /** Sends each envelope once, to one replica only. */
     PARTIAL,
-    /** Sends everything many times, and asks for much else at once. */
+    /** Sends each envelope many times, and many others with it. */
     FLOODING,
     /** Sends old envelopes again. */
     REPLAYING,
     /** Signs in the name of a replica, with its own key. */
     FORGING,
-    /** Sends what cannot be read, and signs operations that no service can read. */
+    /** Sends random bytes, and signs operations that no service can decode. */
     GARBAGE,
-    /** Stops asking. */
+    /** Stops sending. */
     VANISHING,
     /** Leaves numbers out, goes back, and raises its floor beyond what it awaits. */
     GAPS,
@@ -22,6 +25,9 @@ public enum ClientFaultKind {
     ABSURD_NUMBERS,
     /** Uses numbers beyond its window. */
     FAR_AHEAD,
-    /** Asks under many new keys, or as many new instances of its own key, so that others lose their places. */
+    /**
+     * Sends under many new keys, or as many new instances of its own key, so that others are evicted from the client
+     * table.
+     */
     CROWD
 }

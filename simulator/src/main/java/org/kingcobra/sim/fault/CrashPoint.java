@@ -1,19 +1,19 @@
 package org.kingcobra.sim.fault;
 
-/** What a replica is just doing when it crashes. */
+/** The protocol step during which a replica crashes. */
 public enum CrashPoint {
-    /** Whatever it does. */
+    /** The replica crashes at the planned time, at any step. */
     AT_ONCE,
     PROPOSES,
-    /** Votes for a proposal. */
+    /** It sends a WRITE for a proposal. */
     WRITES,
-    /** Is locked on a value, and votes to decide it. */
+    /** It sends an ACCEPT, so it is locked on a value. */
     ACCEPTS,
-    /** Asks for another leader. */
+    /** It sends a STOP, which asks for another leader. */
     STOPS,
-    /** Tells a new leader what it knows. */
+    /** It sends its STOPDATA to a new leader. */
     REPORTS,
-    /** Starts its regency. */
+    /** It sends the SYNC that starts its regency. */
     SYNCS,
     SIGNS_CHECKPOINT,
     ASKS_FOR_STATE,

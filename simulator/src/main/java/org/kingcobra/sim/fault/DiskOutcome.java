@@ -1,23 +1,26 @@
 package org.kingcobra.sim.fault;
 
-/** What a replica that starts again finds on its disk. */
+/** The contents of a replica's disk when it restarts. */
 public enum DiskOutcome {
-    /** All that was synced and nothing else. */
+    /** The disk holds exactly the synced data. */
     SYNCED_PREFIX(Memory.WHOLE),
-    /** All that was written: the process alone has died, and what it had not synced may still be lost with the next crash. */
+    /**
+     * The disk holds all written data, because only the process has died. The next crash may still lose the unsynced
+     * part.
+     */
     KILLED(Memory.WHOLE),
-    /** All that was synced, and some of the rest, the end of it damaged. */
+    /** The disk holds the synced data and some of the rest, with a damaged end. */
     TORN(Memory.WHOLE),
-    /** One bit of what was synced is another. */
+    /** One bit of the synced data has flipped. */
     ROT(Memory.PERHAPS_LESS_THAN_IT_SEEMS),
     /** The disk confirmed syncs that it had not done. */
     LOST_FSYNC(Memory.PERHAPS_LESS_THAN_IT_SEEMS),
-    /** Nothing. */
+    /** The disk is empty. */
     LOST_DIRECTORY(Memory.GONE),
-    /** All that was synced, and no room for more until the run is healed. */
+    /** The disk holds the synced data, and is full until the faults end. */
     FULL(Memory.WHOLE);
 
-    /** What is left of the replica's votes. */
+    /** The votes that the replica still has. */
     private enum Memory {
         WHOLE,
         GONE,
@@ -31,18 +34,15 @@ public enum DiskOutcome {
         this.memory = memory;
     }
 
-    /**
-     * Whether the replica may have forgotten what it voted, so that it counts against f (docs/PROTOCOL.md, rules 10 and
-     * 11).
-     */
+    /** Whether the replica may have lost votes, so that it counts against f (docs/PROTOCOL.md, rules 10 and 11). */
     public boolean forgetsVotes() {
         return memory != Memory.WHOLE;
     }
 
-    /** Whether it may have forgotten without noticing, and then no protocol keeps it from saying something else. */
+    /**
+     * Whether the replica may have lost votes without noticing. No protocol can then keep it from contradicting them.
+     */
     public boolean deceives() {
         return memory == Memory.PERHAPS_LESS_THAN_IT_SEEMS;
     }
-
-    
 }

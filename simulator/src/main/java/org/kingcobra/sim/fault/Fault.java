@@ -7,13 +7,16 @@ import java.util.List;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 
 /**
- * One thing that goes wrong. Seats are numbered from 0; nodes are the seats and after them the clients. Text form: the kind's
- * code and its fields with commas between, as in {@code crash,2,1500}.
+ * One fault of a run. Replicas are numbered from 0. The nodes are the replicas, and after them the clients. Times are
+ * microseconds of virtual time. The text form is the kind's code and its fields with commas between, as in
+ * {@code crash,2,1500}.
+ *
+ * <p>Each constructor throws an {@link IllegalArgumentException} for a node or a time that is out of range.
  */
 public sealed interface Fault {
     <R> R match(Cases<R> cases);
 
-    /** From when until when; a moment is a window of no length. */
+    /** The time during which the fault lasts. A crash or a restart has a span of length 0. */
     TimeSpan during();
 
     /** The same fault at another time. */
@@ -28,10 +31,10 @@ public sealed interface Fault {
     }
 
     /**
-     * Stops; what it had not synced is lost.
+     * A replica stops, and may lose its unsynced data.
      *
-     * @param atMicros not before
-     * @param when what it is doing then, so that others hear half of it
+     * @param atMicros the earliest time of the crash
+     * @param when the step at which it crashes, so that only some peers get that step's message
      */
     record Crash(int replicaId, long atMicros, CrashPoint when) implements Fault {
         public Crash(int replicaId, long atMicros) {
@@ -64,7 +67,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Starts again, if it had crashed, with what it finds on its disk. */
+    /** A crashed replica starts again, with this outcome for its disk. A running replica is not affected. */
     record Restart(int replicaId, long atMicros, DiskOutcome found) implements Fault {
         public Restart {
             checkNode(replicaId);
@@ -92,7 +95,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Stands still, and its clock goes on; what is sent to it waits. */
+    /** A replica's process is paused. Its clock goes on, and its messages wait. */
     record Pause(int replicaId, TimeSpan during) implements Fault {
         public Pause {
             checkNode(replicaId);
@@ -115,12 +118,12 @@ public sealed interface Fault {
     }
 
     /**
-     * Its clock jumps forward and then goes wrong.
+     * A replica's clock jumps forward and then drifts.
      *
-     * @param ratePpm how much too fast, or too slow if below 0, in parts of a million
+     * @param ratePpm the drift in parts per million; a negative one makes the clock slow
      */
     record Skew(int replicaId, TimeSpan during, int ratePpm, long jumpMicros) implements Fault {
-        /** Half as fast, or half as fast again. */
+        /** The largest drift, which is half of the true speed. */
         public static final int RATE_MAX_PPM = 500_000;
 
         public Skew {
@@ -150,8 +153,8 @@ public sealed interface Fault {
     }
 
     /**
-     * Two nodes hear each other only if a group holds both. Nodes in no group hear everybody. Groups may overlap: a bridge, a
-     * ring.
+     * Two nodes reach each other only if a group holds both. A node in no group reaches all nodes. Groups may overlap,
+     * as in a bridge or a ring.
      */
     record Partition(TimeSpan during, List<List<Integer>> groups) implements Fault {
         public Partition {
@@ -188,7 +191,7 @@ public sealed interface Fault {
         }
     }
 
-    /** What these send does not reach those; the other way it does. */
+    /** The senders' messages do not reach the receivers. The other direction works. */
     record OneWay(TimeSpan during, List<Integer> senders, List<Integer> receivers) implements Fault {
         public OneWay {
             senders = checkedNodes(senders);
@@ -211,7 +214,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Links that delay, lose, double and damage. */
+    /** All links delay, lose, duplicate and corrupt messages. */
     record Links(TimeSpan during, LinkPolicy policy) implements Fault {
         @Override
         public <R> R match(Cases<R> cases) {
@@ -229,7 +232,7 @@ public sealed interface Fault {
         }
     }
 
-    /** What is sent from one to the other waits, and comes in a rush at the end. */
+    /** The messages from one node to another are held back, and are delivered together at the end. */
     record Clog(TimeSpan during, int from, int to) implements Fault {
         public Clog {
             checkNode(from);
@@ -252,7 +255,7 @@ public sealed interface Fault {
         }
     }
 
-    /** A running replica's disk fails it. */
+    /** The disk of a running replica is full, failing or slow. */
     record DiskFault(int replicaId, TimeSpan during, DiskFaultKind what) implements Fault {
         public DiskFault {
             checkNode(replicaId);
@@ -274,7 +277,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Misbehaves. The seat then counts against f for ever: what it signed stays signed. */
+    /** A replica misbehaves. It counts against f for the whole run, because its signatures stay valid. */
     record Byzantine(int replicaId, TimeSpan during, Behaviour behaviour) implements Fault {
         public Byzantine {
             checkNode(replicaId);
@@ -296,7 +299,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Runs twice with one key, each half heard by some of the others (Twins, OPODIS 2021). */
+    /** A replica runs twice with one key, and each twin reaches some of the peers (Twins, OPODIS 2021). */
     record Twins(int replicaId, TimeSpan during) implements Fault {
         public Twins {
             checkNode(replicaId);
@@ -344,7 +347,7 @@ public sealed interface Fault {
         }
     }
 
-    /** One for each kind. */
+    /** A function with one method for each kind of fault. */
     interface Cases<R> {
         R crash(Crash fault);
 

@@ -26,7 +26,7 @@ public enum FaultKind {
 
     private final String code;
 
-    @SuppressWarnings("ImmutableEnumChecker") // no reader here holds anything
+    @SuppressWarnings("ImmutableEnumChecker") // The readers have no state.
     private final Reader read;
 
     FaultKind(String code, Reader read) {
@@ -108,9 +108,9 @@ public enum FaultKind {
         }
     };
 
-    /** What ails the disk of a running replica. */
+    /** The faults of a running replica's disk. */
     public enum DiskFaultKind {
-        /** No room for anything more. */
+        /** The disk accepts no more data. */
         FULL,
         /** Writes fail. */
         FAILING,

@@ -5,9 +5,9 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 
-/** All that goes wrong in a run. Text form: the faults with {@code +} between; the empty plan is {@code none}. */
+/** All faults of a run. The text form is the faults with {@code +} between, or {@code none} for the empty plan. */
 public record FaultPlan(List<Fault> faults) {
-    /** Seats and clients that a plan can speak of. */
+    /** The limit for the number of a node in a plan. */
     public static final int NODES_MAX = 1_000;
 
     public static final FaultPlan EMPTY = new FaultPlan(List.of());
@@ -25,7 +25,7 @@ public record FaultPlan(List<Fault> faults) {
     /**
      * The inverse of {@link #toString()}.
      *
-     * @throws IllegalArgumentException that says what was expected, whatever the text
+     * @throws IllegalArgumentException if the text is no plan
      */
     public static FaultPlan parse(String text) {
         return text.equals(NONE)

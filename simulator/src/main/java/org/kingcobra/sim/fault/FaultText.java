@@ -10,7 +10,7 @@ import java.util.List;
 import org.kingcobra.sim.fault.Fault.Cases;
 
 /**
- * One fault's fields as text, one after the other; needs no quoting in a shell. Whatever the text, the answer is a fault or an
+ * Reads and writes the text form of one fault, which needs no quoting in a shell. Any text gives a fault or an
  * {@link IllegalArgumentException} that says what was expected.
  */
 final class FaultText {
@@ -109,7 +109,7 @@ final class FaultText {
                 .orElseThrow(() -> unexpected("one of " + Arrays.toString(type.getEnumConstants()), name));
     }
 
-    /** May be left out, at the end. */
+    /** This last field is optional. */
     CrashPoint occasion() {
         return fields.hasNext() ? constant(CrashPoint.class) : CrashPoint.AT_ONCE;
     }

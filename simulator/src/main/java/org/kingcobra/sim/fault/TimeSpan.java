@@ -2,9 +2,9 @@ package org.kingcobra.sim.fault;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-/** From when until when, in microseconds of virtual time; the end is outside. */
+/** A span of virtual time, in microseconds. Its end is exclusive. */
 public record TimeSpan(long fromMicros, long untilMicros) {
-    /** Later than anything happens: 35 years. */
+    /** A time after the end of every run: 35 years. */
     public static final long EVER_MICROS = 1L << 50;
 
     public TimeSpan {
@@ -16,7 +16,7 @@ public record TimeSpan(long fromMicros, long untilMicros) {
                 untilMicros);
     }
 
-    /** For the whole run, after it is healed as well. */
+    /** The whole run, also after the faults have ended. */
     public static TimeSpan ever() {
         return new TimeSpan(0, EVER_MICROS);
     }

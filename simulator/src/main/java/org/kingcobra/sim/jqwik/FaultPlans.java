@@ -25,8 +25,8 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * What may go wrong, as arbitraries: of a failing plan jqwik leaves out faults, and makes the others earlier and shorter, until
- * nothing more can be left out. At most f replicas misbehave.
+ * Fault plans as jqwik arbitraries. To shrink a failing plan, jqwik leaves out faults and makes the others earlier and
+ * shorter. At most f replicas misbehave.
  */
 public final class FaultPlans {
     private static final int FAULTS_MAX = 16;
@@ -42,12 +42,12 @@ public final class FaultPlans {
         this.kinds = kinds;
     }
 
-    /** Faults of all kinds in a group of so many. */
+    /** Plans with faults of all kinds, for a group of this many replicas. */
     public static FaultPlans among(int replicas) {
         return new FaultPlans(new GroupSize(replicas).n(), FAULTS_MAX, EnumSet.allOf(FaultKind.class));
     }
 
-    /** Only faults of these kinds. */
+    /** The same plans, with only these kinds of faults. */
     public FaultPlans only(FaultKind first, FaultKind... others) {
         return new FaultPlans(replicas, faultsMax, EnumSet.of(first, others));
     }
@@ -66,7 +66,7 @@ public final class FaultPlans {
                 .map(this::withinBudget);
     }
 
-    /** Whole scenarios: group, clients and settings as the default generator draws them, faults from here, all healed after 10 s. */
+    /** Drawn scenarios with the faults of {@link #plans}, which all end after 10 s. */
     public Arbitrary<Scenario> scenarios() {
         return Combinators.combine(Arbitraries.longs().greaterOrEqual(0), plans())
                 .as((seed, plan) -> Simulation.generate(seed, replicas)
@@ -92,7 +92,7 @@ public final class FaultPlans {
         return new FaultPlan(kept);
     }
 
-    /** The seat that misbehaves, or -1. */
+    /** The replica that misbehaves, or -1. */
     private static int faulty(Fault fault) {
         if (fault instanceof Fault.Byzantine byzantine) {
             return byzantine.replicaId();
@@ -102,7 +102,7 @@ public final class FaultPlans {
 
     /** Single faults of each kind; they shrink towards the first node, the first moment and the mildest form. */
     static final class FaultArbitraries {
-        /** Those that may misbehave, after the first: that one is honest in every plan. */
+        /** The number of clients that may misbehave. The first client is honest in every plan. */
         private static final int CLIENTS = 2;
 
         private static final int LOSS_MAX_PPM = 300_000;
@@ -119,23 +119,24 @@ public final class FaultPlans {
 
         Arbitrary<Fault> of(FaultKind kind) {
             return switch (kind) {
-                case CRASH -> Combinators.combine(seats(), moments()).as(Fault.Crash::new);
+                case CRASH -> Combinators.combine(replicaIds(), moments()).as(Fault.Crash::new);
                 case RESTART ->
-                    Combinators.combine(seats(), moments(), Arbitraries.of(DiskOutcome.class))
+                    Combinators.combine(replicaIds(), moments(), Arbitraries.of(DiskOutcome.class))
                             .as(Fault.Restart::new);
-                case PAUSE -> Combinators.combine(seats(), windows()).as(Fault.Pause::new);
+                case PAUSE -> Combinators.combine(replicaIds(), windows()).as(Fault.Pause::new);
                 case SKEW -> skews();
                 case PARTITION -> partitions();
                 case ONE_WAY -> oneWays();
                 case LINKS -> Combinators.combine(windows(), policies()).as(Fault.Links::new);
-                case CLOG -> Combinators.combine(windows(), seats(), seats()).as(Fault.Clog::new);
+                case CLOG ->
+                    Combinators.combine(windows(), replicaIds(), replicaIds()).as(Fault.Clog::new);
                 case DISK ->
-                    Combinators.combine(seats(), windows(), Arbitraries.of(DiskFaultKind.class))
+                    Combinators.combine(replicaIds(), windows(), Arbitraries.of(DiskFaultKind.class))
                             .as(Fault.DiskFault::new);
                 case BYZANTINE ->
-                    Combinators.combine(seats(), windows(), Arbitraries.of(Behaviour.class))
+                    Combinators.combine(replicaIds(), windows(), Arbitraries.of(Behaviour.class))
                             .as(Fault.Byzantine::new);
-                case TWINS -> Combinators.combine(seats(), windows()).as(Fault.Twins::new);
+                case TWINS -> Combinators.combine(replicaIds(), windows()).as(Fault.Twins::new);
                 case CLIENT ->
                     Combinators.combine(
                                     Arbitraries.integers().between(1, CLIENTS),
@@ -145,7 +146,7 @@ public final class FaultPlans {
             };
         }
 
-        private Arbitrary<Integer> seats() {
+        private Arbitrary<Integer> replicaIds() {
             return Arbitraries.integers().between(0, replicas - 1);
         }
 
@@ -161,24 +162,24 @@ public final class FaultPlans {
             Arbitrary<Integer> rates =
                     Arbitraries.integers().between(-Fault.Skew.RATE_MAX_PPM, Fault.Skew.RATE_MAX_PPM);
             return Combinators.combine(
-                            seats(), windows(), rates, Arbitraries.longs().between(0, JUMP_MAX_MICROS))
+                            replicaIds(), windows(), rates, Arbitraries.longs().between(0, JUMP_MAX_MICROS))
                     .as(Fault.Skew::new);
         }
 
-        /** In two: some, and all others. */
+        /** Partitions into two sides. */
         private Arbitrary<Fault> partitions() {
-            return Combinators.combine(windows(), someSeats())
+            return Combinators.combine(windows(), someReplicas())
                     .as((window, some) -> new Fault.Partition(window, List.of(some, others(some))));
         }
 
         private Arbitrary<Fault> oneWays() {
-            return Combinators.combine(windows(), someSeats())
+            return Combinators.combine(windows(), someReplicas())
                     .as((window, some) -> new Fault.OneWay(window, some, others(some)));
         }
 
-        /** Not all. */
-        private Arbitrary<List<Integer>> someSeats() {
-            return seats().list().uniqueElements().ofMinSize(1).ofMaxSize(replicas - 1);
+        /** Some replicas, but not all. */
+        private Arbitrary<List<Integer>> someReplicas() {
+            return replicaIds().list().uniqueElements().ofMinSize(1).ofMaxSize(replicas - 1);
         }
 
         private List<Integer> others(List<Integer> some) {

@@ -4,18 +4,18 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 
 /**
- * What must hold after every operation, whatever faults a schedule has. It looks at a state machine that executes the group's operations
- * once and in order; that the replicas do the same is checked in any case.
+ * A condition that must hold after every operation, under any faults. It inspects a state machine that executes the
+ * group's operations once and in order. The simulator itself checks that the replicas agree with that machine.
  *
  * @param <M> the state machine of the test
  */
 @FunctionalInterface
 public interface Invariant<M> {
     /**
-     * Throws an {@link AssertionError}, as any assertion does, if something is wrong. Must change nothing.
+     * Throws an {@link AssertionError} if the condition does not hold. It must change nothing.
      *
      * @param command the operation that was executed last
-     * @param reply what it was answered
+     * @param reply the reply to it
      */
     void check(M machine, Ordered command, Reply reply);
 }

@@ -20,19 +20,19 @@ import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.Workload;
 
 /**
- * A test's own classes once more, as another process would have them: with static fields, enum constants and so hash codes of their own.
- * A service that follows the order of a hash table then differs between two replicas here as it does in production. This holds for
- * services in archives too, and for their libraries. Shared are the JDK, KingCobra with the libraries that its types are made of, and what
- * runs tests.
+ * Loads a test's own classes again, as another process would: with their own static fields, enum constants and hash
+ * codes. A service that follows the order of a hash table then diverges between replicas, as it does in production.
+ * This also holds for services in jars, and for their libraries. The JDK, KingCobra, its libraries and the test
+ * frameworks are shared.
  */
 final class SeparateClasses extends ClassLoader {
     static {
         registerAsParallelCapable();
     }
 
-    private static final Set<String> SHARED = ImmutableSet.of(placeOf(StateMachine.class), placeOf(Workload.class));
+    private static final Set<String> SHARED = ImmutableSet.of(originOf(StateMachine.class), originOf(Workload.class));
 
-    /** In archives alone: a test may have a package of the same name. */
+    /** These packages are shared only if they come from a jar, because a test may have a package of the same name. */
     private static final List<String> SHARED_PACKAGES = List.of(
             "org.kingcobra.",
             "com.google.protobuf.",
@@ -49,13 +49,13 @@ final class SeparateClasses extends ClassLoader {
 
     private SeparateClasses(Class<?> test) {
         super(test.getClassLoader());
-        this.tests = placeOf(test);
+        this.tests = originOf(test);
     }
 
     /**
-     * What the test method says is to run, with classes of its own: it is called once more, on a new instance of its class.
+     * The test's workload with classes of its own. The test method is called again, on a new instance of its class.
      *
-     * @throws ReflectiveOperationException if that cannot be; the message says why
+     * @throws ReflectiveOperationException if the class cannot be loaded or instantiated again
      */
     static Workload workload(Class<?> test, Method method) throws ReflectiveOperationException {
         checkArgument(method.getParameterCount() == 1, "expected a method whose only parameter is a Sim");
@@ -72,7 +72,7 @@ final class SeparateClasses extends ClassLoader {
             return workload;
         }
         Supplier<StateMachine> machine = () -> new Within(classes, classes.run(separate.machine()::get));
-        machine.get().snapshot(); // where classes do not fit together, it shows here
+        machine.get().snapshot(); // Classes that do not fit together fail here.
         return new StateMachineWorkload(separate.name(), separate.size(), machine, separate.asks());
     }
 
@@ -117,7 +117,7 @@ final class SeparateClasses extends ClassLoader {
         }
     }
 
-    /** One of a nested class has one of the class around it. */
+    /** An instance of an inner class needs an instance of its outer class. */
     private static Object instance(Class<?> type) throws ReflectiveOperationException {
         boolean isInner = type.isMemberClass() && !Modifier.isStatic(type.getModifiers());
         Constructor<?> constructor =
@@ -127,12 +127,12 @@ final class SeparateClasses extends ClassLoader {
     }
 
     /** The folder or archive that a class is from. */
-    private static String placeOf(Class<?> type) {
+    private static String originOf(Class<?> type) {
         URL found = type.getResource("/" + fileOf(type.getName()));
-        return found == null ? "" : placeOf(found, type.getName());
+        return found == null ? "" : originOf(found, type.getName());
     }
 
-    private static String placeOf(URL found, String name) {
+    private static String originOf(URL found, String name) {
         String url = found.toString();
         return url.substring(0, url.length() - fileOf(name).length());
     }
@@ -142,12 +142,12 @@ final class SeparateClasses extends ClassLoader {
     }
 
     private boolean isOwn(URL found, String name) {
-        String place = placeOf(found, name);
-        boolean isShared = SHARED.contains(place)
+        String origin = originOf(found, name);
+        boolean isShared = SHARED.contains(origin)
                 || found.getProtocol().equals("jrt")
                 || (!found.getProtocol().equals("file")
                         && SHARED_PACKAGES.stream().anyMatch(name::startsWith));
-        return place.equals(tests) || !isShared;
+        return origin.equals(tests) || !isShared;
     }
 
     @Override
@@ -158,7 +158,7 @@ final class SeparateClasses extends ClassLoader {
                 return loaded;
             }
             boolean isOfPlatform =
-                    getPlatformClassLoader().getResource(fileOf(name)) != null; // agents' classes are, too
+                    getPlatformClassLoader().getResource(fileOf(name)) != null; // So are the classes of agents.
             URL found = isOfPlatform ? null : getParent().getResource(fileOf(name));
             return found != null && isOwn(found, name) ? define(found, name) : super.loadClass(name, resolve);
         }

@@ -31,10 +31,12 @@ import org.kingcobra.sim.workload.StateMachineWorkload.Watched;
 import org.kingcobra.sim.workload.Workload;
 
 /**
- * What a test in simulation runs: services, who asks them for what, and what may go wrong. Whatever the service, every run is
- * checked for agreement, for replies that equal those of the service asked alone and in order, for operations executed once, for
- * nothing acknowledged being lost, and for every client being answered once faults end. Any exception in a service fails the
- * test, unless it is {@link #expectingException expected}. Whether the answers are what they should be is not known here.
+ * Describes a simulation test: its services, its clients and its faults.
+ *
+ * <p>Every run checks that the replicas agree, and that each reply equals that of the service executed alone and in
+ * order. It checks that each operation is executed once, that no acknowledged one is lost, and that every client is
+ * answered once the faults end. Any exception in a service fails the test, unless it is {@link #expectingException
+ * expected}. Only the test's own invariants can check that the service's logic is right.
  */
 public final class Sim {
     private static final String NAME = "test";
@@ -79,8 +81,8 @@ public final class Sim {
     /**
      * A state machine on every replica.
      *
-     * @param asks what client number 0, 1, ... asks for as operation number 0, 1, ...
-     * @param invariants what must hold besides, after every operation
+     * @param asks gives the payload of each operation of each client
+     * @param invariants further conditions that must hold after every operation
      */
     @SafeVarargs
     @SuppressWarnings("varargs") // the list only reads them
@@ -94,20 +96,27 @@ public final class Sim {
         }));
     }
 
-    /** Services of any kind, and clients that look at their answers. */
+    /**
+     * Runs a workload of the test's own, whose clients may react to their replies.
+     *
+     * @throws IllegalStateException if the test already has a service or workload
+     */
     public Sim workload(Workload own) {
         checkState(workload.isEmpty(), "expected one workload in a test");
         workload = Optional.of(own);
         return this;
     }
 
-    /** Instead of as many as are drawn: so many clients, who ask so often. */
+    /** Fixes the number of clients and of their operations, which are otherwise drawn. */
     public Sim clients(int clients, int operationsEach) {
         size = Optional.of(new Size(clients, operationsEach, Size.USUAL.together()));
         return this;
     }
 
-    /** The last clients misbehave like this, one each, in every schedule, all the time; where it is drawn how many there are, another is honest. */
+    /**
+     * Makes the last clients Byzantine in every schedule, one for each kind. If the number of clients is drawn, at
+     * least one is honest.
+     */
     public Sim byzantineClients(ClientFaultKind first, ClientFaultKind... others) {
         byzantineClients.add(first);
         byzantineClients.addAll(List.of(others));
@@ -125,7 +134,7 @@ public final class Sim {
         return faults(FaultPlan.EMPTY);
     }
 
-    /** In every schedule these faults and no others: what remains to be drawn is delays and who asks when. */
+    /** Uses these faults and no others in every schedule. Only delays and the timing of clients are still drawn. */
     public Sim faults(FaultPlan fixed) {
         plan = Optional.of(fixed);
         return this;
@@ -162,7 +171,7 @@ public final class Sim {
         return expected;
     }
 
-    /** What is run in place of what the default generator has drawn. */
+    /** The drawn scenario, with the test's own workload, clients and faults. */
     Scenario adapt(Scenario drawn) {
         int byzantine = byzantineClients.size();
         int clients = size.map(Size::clients).orElse(Math.max(drawn.load().clients(), byzantine + 1));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.workload.Workload;
 
-/** Gives a {@link SimTest} its {@link Sim}, and runs the schedules once the method has said what is to run. */
+/** Gives a {@link SimTest} its {@link Sim}, and runs the schedules after the method has returned. */
 final class SimExtension implements ParameterResolver, InvocationInterceptor {
     private static final Namespace OURS = Namespace.create(SimExtension.class);
 
@@ -45,7 +45,10 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
                 .run();
     }
 
-    /** The service with other classes, for each replica; none, and a warning, where they cannot be loaded again. */
+    /**
+     * Copies of the workload with separate classes, one for each replica. If they cannot be loaded, it warns and
+     * returns none.
+     */
     @SuppressWarnings("IllegalCatch") // the test's own code, run once more
     private static List<Workload> copies(ExtensionContext context, int replicas) {
         List<Workload> copies = new ArrayList<>();
@@ -62,7 +65,7 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
                             context.getRequiredTestMethod()
                                     + ": all replicas share the classes of the test, so a service that follows"
                                     + " the order of a hash table may pass. The method was called once more for each replica, on a"
-                                    + " new instance of the test and without its @BeforeEach, and came to " + why);
+                                    + " new instance of the test and without its @BeforeEach, and ended with " + why);
             return List.of();
         }
     }

@@ -42,10 +42,10 @@ import org.kingcobra.sim.workload.Workload;
 
 /** Runs the schedules of one test. */
 final class SimRuns {
-    /** What the search for fewer faults may take. It counts runs, not seconds, so that a failure is told alike on every machine. */
+    /** The limit for shrinking. It counts runs, not seconds, so that a failure reads the same on every machine. */
     static final int SHRINKING_RUNS_MAX = 300;
 
-    /** Fewer could not do without one. */
+    /** A smaller group tolerates no fault. */
     private static final int REPLICAS_MIN = 4;
 
     private final Sim sim;
@@ -102,7 +102,10 @@ final class SimRuns {
         return new TestedWorkload(sim.workload(), copies, scenario.settings().checkpointInterval(), sim::expects);
     }
 
-    /** What stops the run itself, such as an assertion inside the service, is told with what replays it. */
+    /**
+     * Runs a scenario. An error that stops the run, such as an assertion in the service, is rethrown with the replay
+     * string.
+     */
     @SuppressWarnings("IllegalCatch") // a test's own service runs in there
     private SimReport run(Scenario scenario) {
         try {
@@ -113,7 +116,7 @@ final class SimRuns {
         }
     }
 
-    /** The report of the run itself: where chance is at work, the same scenario may not fail again. */
+    /** The report of the smallest failing run. A nondeterministic service may not fail again in the same scenario. */
     private SimReport smallest(SimReport violating) {
         TreeSet<String> broken = new TreeSet<>();
         boolean isExplained = !violating.violations().get(0).details().isEmpty();
@@ -152,12 +155,12 @@ final class SimRuns {
         return new AssertionError(String.join("\n", lines));
     }
 
-    /** Where the page about a failed test goes: beside the test report. */
+    /** Writes the page about a failed test beside the test report. */
     static final class ReportPage {
-        /** Names another folder. */
+        /** The system property that names another folder. */
         static final String FOLDER_PROPERTY = "kingcobra.sim.reports";
 
-        /** Where Maven and Gradle put reports, below the folder in which tests run; looked for in this order. */
+        /** The folders of Maven and Gradle below the working directory, in the order in which they are tried. */
         private static final List<String> BUILD_FOLDERS = List.of("target", "build");
 
         private static final List<String> REPORT_FOLDERS = List.of("surefire-reports", "reports");
@@ -168,7 +171,7 @@ final class SimRuns {
             this.name = name.replaceAll("[^A-Za-z0-9_.-]", "_");
         }
 
-        /** Returns where it is, or why it is not. */
+        /** Returns the path of the page, or the reason why it was not written. */
         String write(String html) {
             try {
                 Path folder = folder();
@@ -195,10 +198,11 @@ final class SimRuns {
     }
 
     /**
-     * A test's workload, with what is looked at in tests alone.
+     * A test's workload, with the checks that only tests have.
      *
-     * @param copies the same with other classes, for the replicas in turn; none if they share those of the test
-     * @param comparedEvery so many sequences the states of replicas are compared
+     * @param copies the workload with separate classes, for the replicas in turn; empty if they share the test's
+     *     classes
+     * @param comparedEvery the number of sequences between two comparisons of the replicas' states
      */
     record TestedWorkload(Workload own, List<Workload> copies, int comparedEvery, Predicate<Throwable> isExpected)
             implements Workload {

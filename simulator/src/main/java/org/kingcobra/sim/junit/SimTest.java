@@ -9,9 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test in simulation: the method gets a {@link Sim} and says what is to run in it; after it has returned, so many schedules of
- * faults are drawn and run, each in a group of its own in virtual time. The test fails with the first that violates an invariant:
- * as few faults as show it, a string that replays it, and a page with a column for each node. Equal seeds give equal tests.
+ * A simulation test. The method gets a {@link Sim} and describes the test with it. After the method has returned,
+ * schedules of faults are drawn and run, each in its own group in virtual time.
+ *
+ * <p>The test fails with the first schedule that violates an invariant. The failure lists the fewest faults that show
+ * the violation, a replay string, and a page with a column for each node. Equal seeds give equal tests.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -22,12 +24,12 @@ public @interface SimTest {
     /** How many schedules are run. */
     int schedules() default 1_000;
 
-    /** What they are drawn from. */
+    /** The seed from which the schedules are drawn. */
     long seed() default 1;
 
     /** Replicas in the group, 4 or more. */
     int replicas() default 4;
 
-    /** A replay string, as a failure tells it: runs that schedule only. */
+    /** A replay string from a failure. If it is set, only that schedule runs. */
     String replay() default "";
 }

@@ -48,11 +48,11 @@ final class FaultyLinks implements AutoCloseable {
     private final Supplier<Genesis> genesis;
     private final Supplier<Digest> history;
     private final IntFunction<StateImage> states;
-    private final Map<Integer, FaultyEndpoint> seats = new ConcurrentHashMap<>();
+    private final Map<Integer, FaultyEndpoint> endpoints = new ConcurrentHashMap<>();
     private final Map<Behaviour, Long> acted = new TreeMap<>();
     private final RandomStream random;
     private final CollusionPlan plan;
-    /** On it, all faulty replicas think: they wait for the others, and nobody waits for them. */
+    /** The thread of all Byzantine behaviours, so that no correct replica waits for them. */
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1,
             new ThreadFactoryBuilder()
@@ -88,14 +88,14 @@ final class FaultyLinks implements AutoCloseable {
     }
 
     void begin(int replica, Behaviour behaviour) {
-        FaultyEndpoint replicaId = seats.computeIfAbsent(replica, FaultyEndpoint::new);
-        onThread(() -> replicaId.faulty.begin(behaviour));
+        FaultyEndpoint endpoint = endpoints.computeIfAbsent(replica, FaultyEndpoint::new);
+        onThread(() -> endpoint.faulty.begin(behaviour));
     }
 
     void end(int replica, Behaviour behaviour) {
-        FaultyEndpoint replicaId = seats.get(replica);
-        if (replicaId != null) {
-            onThread(() -> replicaId.faulty.end(behaviour));
+        FaultyEndpoint endpoint = endpoints.get(replica);
+        if (endpoint != null) {
+            onThread(() -> endpoint.faulty.end(behaviour));
         }
     }
 
@@ -118,7 +118,7 @@ final class FaultyLinks implements AutoCloseable {
         thread.shutdownNow();
     }
 
-    /** The group's links, with a faulty replica in front of those from and to its seat. */
+    /** The group's links, with an interceptor for the messages from and to each Byzantine replica. */
     private final class Tapped implements Links {
         private final Links direct;
 
@@ -128,8 +128,8 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void send(int from, int to, Topic topic, ByteString message) {
-            FaultyEndpoint sender = seats.get(from);
-            FaultyEndpoint receiver = seats.get(to);
+            FaultyEndpoint sender = endpoints.get(from);
+            FaultyEndpoint receiver = endpoints.get(to);
             if (sender != null) {
                 onThread(() -> sender.says(this, to, topic, message));
             } else if (receiver != null) {
@@ -139,10 +139,11 @@ final class FaultyLinks implements AutoCloseable {
             }
         }
 
-        /** A seat's behaviours end when its key is replaced. */
+        /** A replica's behaviours end when its key is replaced. */
         @Override
         public void configured(int replicaId, ConfigurationChain chain, SortedMap<Integer, Member> peers) {
-            seats.keySet()
+            endpoints
+                    .keySet()
                     .removeIf(faulty ->
                             chain.newest().replicaIdOf(identities.get(faulty).id()) < 0);
             direct.configured(replicaId, chain, peers);
@@ -160,7 +161,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void request(int to, ByteString envelope) {
-            FaultyEndpoint receiver = seats.get(to);
+            FaultyEndpoint receiver = endpoints.get(to);
             if (receiver == null) {
                 direct.request(to, envelope);
             } else {
@@ -174,7 +175,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void notice(int from, Notice notice, Consumer<Notice> client) {
-            FaultyEndpoint sender = seats.get(from);
+            FaultyEndpoint sender = endpoints.get(from);
             if (sender != null && notice instanceof Notice.Leader leader) {
                 onThread(() -> sender.hints(leader.hint(), client));
             } else {
@@ -184,7 +185,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
-            FaultyEndpoint sender = seats.get(from);
+            FaultyEndpoint sender = endpoints.get(from);
             if (sender == null) {
                 direct.answer(from, reply, client);
             } else {
@@ -193,7 +194,7 @@ final class FaultyLinks implements AutoCloseable {
         }
     }
 
-    /** What a faulty replica has at hand. */
+    /** The environment of a Byzantine replica in a running group. */
     private final class FaultyEndpoint implements Environment {
         private final int replicaId;
         private final ByzantineReplica faulty;
@@ -205,7 +206,7 @@ final class FaultyLinks implements AutoCloseable {
 
         FaultyEndpoint(int replicaId) {
             this.replicaId = replicaId;
-            this.chance = RandomStream.named(random.nextLong(), "seat " + replicaId);
+            this.chance = RandomStream.named(random.nextLong(), "replica " + replicaId);
             this.faulty = new ByzantineReplica(this);
         }
 
@@ -223,10 +224,10 @@ final class FaultyLinks implements AutoCloseable {
             boolean isForAll = true;
             if (topic == Links.Topic.ORDER) {
                 isForAll = MessageCodec.decode(message)
-                        .filter(told -> faulty.heard(from, told))
+                        .filter(decoded -> faulty.heard(from, decoded))
                         .isPresent();
             } else {
-                TransferCodec.decode(message).ifPresent(told -> faulty.heard(from, told));
+                TransferCodec.decode(message).ifPresent(decoded -> faulty.heard(from, decoded));
             }
             if (isForAll) {
                 through.direct.send(from, replicaId, topic, message);
@@ -305,12 +306,12 @@ final class FaultyLinks implements AutoCloseable {
             transmit(to, Links.Topic.STATE, TransferCodec.encode(message));
         }
 
-        /** To another faulty replica as well. */
+        /** Sends a message. If the receiver is Byzantine too, its behaviours see it. */
         private void transmit(int to, Links.Topic topic, ByteString bytes) {
             Tapped through = links;
             if (to != replicaId && through != null) {
                 said++;
-                FaultyEndpoint receiver = seats.get(to);
+                FaultyEndpoint receiver = endpoints.get(to);
                 if (receiver == null) {
                     through.direct.send(replicaId, to, topic, bytes);
                 } else {

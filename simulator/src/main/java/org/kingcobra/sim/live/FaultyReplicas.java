@@ -12,8 +12,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.Behaviour;
 
 /**
- * A group in this process whose replicas misbehave on demand, in every way that the simulator knows. What an application makes of a
- * Byzantine replica can so be tested with the application itself:
+ * A group in this process whose replicas misbehave on demand, in every way that the simulator knows. It tests a real
+ * application against Byzantine replicas:
  *
  * <pre>{@code
  * try (FaultyReplicas faulty = FaultyReplicas.start(4, GroupOptions.DEFAULT, mount)) {
@@ -22,7 +22,7 @@ import org.kingcobra.sim.fault.Behaviour;
  * }
  * }</pre>
  *
- * More than f faulty replicas of 3f+1 at a time are more than any group bears.
+ * A group of 3f+1 replicas tolerates at most f faulty ones at a time.
  */
 public final class FaultyReplicas implements AutoCloseable {
     private final FaultyLinks links;
@@ -50,17 +50,17 @@ public final class FaultyReplicas implements AutoCloseable {
         return group;
     }
 
-    /** The replica behaves like this from now on, beside what it does already. */
+    /** Adds a behaviour to those that the replica already has. */
     public void begin(int replica, Behaviour behaviour) {
         links.begin(replica, behaviour);
     }
 
-    /** It does not behave like this any more. */
+    /** Removes a behaviour from the replica. */
     public void end(int replica, Behaviour behaviour) {
         links.end(replica, behaviour);
     }
 
-    /** How often each behaviour has shown so far. */
+    /** How often each behaviour has taken effect so far. */
     public Map<Behaviour, Long> acted() {
         return links.acted();
     }

@@ -7,8 +7,9 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A stream of random numbers that depends on its seed and name alone: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014). A draw from one
- * stream does not shift another, and the JDK's generators, which may change, are not involved. One thread at a time.
+ * A stream of random numbers that depends only on its seed and name: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014). A
+ * draw from one stream does not shift another. It does not use the JDK's generators, which may change. It is not
+ * thread-safe.
  */
 public final class RandomStream {
     private static final long LN_2_IN_16_BITS = 45_426;
@@ -35,15 +36,19 @@ public final class RandomStream {
         return mixed ^ (mixed >>> 31);
     }
 
-    /** Uniform from 0 to {@code bound - 1}; the bias of the multiplication is below 2^-32 for bounds of an int. */
+    /**
+     * A uniform number from 0 to {@code bound - 1}, with a bias below 2^-32.
+     *
+     * @throws IllegalArgumentException if the bound is below 1
+     */
     public int below(int bound) {
         checkArgument(bound >= 1, "expected a bound of at least 1, got %s", bound);
         return (int) Math.multiplyHigh(nextLong() >>> 1, 2L * bound);
     }
 
     /**
-     * Exponentially distributed with this mean, at most 64 times as much, in whole numbers. Without floating point, whose library
-     * functions may differ in the last bit from machine to machine: the position of the first one bit gives the halving.
+     * An exponentially distributed whole number with this mean, at most 64 times as large. It uses no floating point,
+     * whose functions may differ between machines. The position of the first one bit gives the number of halvings.
      */
     public long exponential(long mean) {
         long drawn = nextLong();

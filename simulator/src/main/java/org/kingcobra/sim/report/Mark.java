@@ -1,21 +1,21 @@
 package org.kingcobra.sim.report;
 
 /**
- * What should happen in some run of a suite, else the suite does not test what it says: paths of the protocol, and faults that
- * took effect.
+ * A coverage mark: a path of the protocol that a run has taken, or a fault that took effect. A test can demand that
+ * some of its runs reach a mark.
  */
 public enum Mark {
     DECIDED,
-    /** A new leader's SYNC. */
+    /** A new leader has sent its SYNC. */
     LEADER_CHANGED,
-    /** After one or more that did not start: the next leader failed too. */
+    /** A new leader has sent its SYNC after at least one regency that did not start. */
     LEADER_CHANGED_TWICE,
     /** A correct replica has left a leader that it suspected of a fault. */
     LEADER_REPLACED,
     /** A correct replica has left a leader without such a suspicion. */
     TERM_COMPLETED,
     CHECKPOINT_SIGNED,
-    /** At a multiple of K, because too little was logged since the last one. */
+    /** A checkpoint was skipped at a multiple of K, because too little was logged since the last one. */
     CHECKPOINT_DEFERRED,
     STATE_TRANSFERRED,
     BATCH_FETCHED,
@@ -26,9 +26,9 @@ public enum Mark {
     INSTANCES_OVERLAPPED,
     /** An instance ended with an envelope in flight, and another took over. */
     INSTANCE_KILLED,
-    /** Outside the order, and believed. */
+    /** A client has accepted the answer to a fast read. */
     READ_FAST,
-    /** Since it could not be answered outside the order. */
+    /** A fast read has failed, and was ordered instead. */
     READ_IN_ORDER,
     RESTARTED_FROM_DISK,
     RESTARTED_WITHOUT_DISK,
@@ -46,12 +46,12 @@ public enum Mark {
     RELEASE_ROLLED_BACK,
     /** A replica stopped because it lacked a version in force. */
     STOPPED_WITHOUT_VERSION,
-    /** By a leader as soon as it started again, since it had led before. */
+    /** A restarted leader has stepped down at once. */
     STEPPED_DOWN,
-    /** By a replica that had stood still while its disk took nothing more. */
+    /** A replica has resumed after its disk had refused writes. */
     WENT_ON,
     MEMBERSHIP_CHANGED,
-    /** The authority has added all spare seats and removed as many. */
+    /** The authority has added all spare replicas and removed as many. */
     GREW_AND_SHRANK,
     CONVICTED_REPLICA_REPLACED,
     /** The replicated record holds a conviction. */
@@ -59,11 +59,11 @@ public enum Mark {
     LEADER_SKIPPED,
     STANDBY_TOOK_OVER,
     REPLACEMENT_WITHDRAWN,
-    /** Since f+1 replicas had told their clocks. */
+    /** Agreed time has advanced, because f+1 replicas had sent clock readings. */
     TIME_AGREED,
     EVIDENCE_OF_EQUIVOCATION,
     EVIDENCE_OF_FORGERY,
-    /** All at once. */
+    /** All replicas were down at the same time. */
     ALL_REPLICAS_CRASHED,
     CRASHED_IN_LEADER_CHANGE,
     CRASHED_NEAR_CHECKPOINT,

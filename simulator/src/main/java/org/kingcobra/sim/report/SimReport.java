@@ -14,12 +14,14 @@ import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * What a run came to.
+ * The outcome of a run.
  *
  * @param violations the earliest first; at equal times, those with details first
- * @param trace equal for equal scenarios, on every machine
- * @param faults how many of each kind have begun
- * @param behaviours how often each took effect
+ * @param trace the hash of the run, which is equal for equal scenarios on every machine
+ * @param faults how many faults of each kind have begun
+ * @param behaviours how often each Byzantine behaviour took effect
+ * @param virtualMicros the length of the run in virtual time
+ * @param events the number of scheduled actions that have run
  */
 public record SimReport(
         Scenario scenario,
@@ -39,7 +41,7 @@ public record SimReport(
         behaviours = ImmutableSortedMap.copyOfSorted(behaviours);
     }
 
-    /** The same, with one violation more. */
+    /** The same report with one more violation. */
     public SimReport with(Violation found) {
         List<Violation> all =
                 ImmutableList.<Violation>builder().addAll(violations).add(found).build();
@@ -50,7 +52,7 @@ public record SimReport(
         return violations.isEmpty();
     }
 
-    /** How often each {@link Mark} was reached. One thread. */
+    /** How often each {@link Mark} was reached. It is not thread-safe. */
     public static final class Marks {
         private final EnumMap<Mark, Long> counts = new EnumMap<>(Mark.class);
 
@@ -58,7 +60,7 @@ public record SimReport(
             reach(mark, 1);
         }
 
-        /** So many times; not at all if that is 0. */
+        /** Adds to the count of a mark. A count of 0 leaves it unreached. */
         public void reach(Mark mark, long times) {
             if (times > 0) {
                 counts.merge(mark, times, Math::addExact);
@@ -77,7 +79,7 @@ public record SimReport(
             return counts.getOrDefault(mark, 0L);
         }
 
-        /** Those that were reached. */
+        /** The counts of the marks that were reached. */
         public Map<Mark, Long> counts() {
             return new EnumMap<>(counts);
         }

@@ -3,11 +3,13 @@ package org.kingcobra.sim.scenario;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * What clients ask for.
+ * The load that the clients put on a group. The constructor throws an {@link IllegalArgumentException} for a value out
+ * of range.
  *
- * @param operationsPerEnvelope the most of one client's operations that one signature covers
- * @param thinkMicros mean of how long a client waits from an answer to the next envelope
- * @param instances how many instances of each client run side by side under its key. If there are several, they restart at times
+ * @param operationsPerEnvelope the most operations that one signature covers
+ * @param thinkMicros the mean time from a reply to the client's next envelope
+ * @param instances how many instances of each client run side by side under its key. If there are several, they restart
+ *     at times
  */
 public record ClientLoad(
         int clients, int operationsPerClient, int operationsPerEnvelope, long thinkMicros, int instances) {
@@ -50,8 +52,6 @@ public record ClientLoad(
         return new ClientLoad(clients, operationsPerClient, operationsPerEnvelope, thinkMicros, perClient);
     }
 
-    
-
     public ClientLoad withClients(int other) {
         return new ClientLoad(other, operationsPerClient, operationsPerEnvelope, thinkMicros, instances);
     }
@@ -59,6 +59,4 @@ public record ClientLoad(
     public ClientLoad withOperations(int perClient) {
         return new ClientLoad(clients, perClient, operationsPerEnvelope, thinkMicros, instances);
     }
-
-    
 }

@@ -40,25 +40,25 @@ public final class Scenario {
     private static final int SHORTCUT_COUNT = 3;
 
     private final int replicas;
-private final long seed;
-private final String workload;
-private final OrderSettings settings;
-private final ClientLoad load;
-private final long healAtMicros;
-private final boolean beyondBudget;
-private final FaultPlan plan;
-private final Deployment deployment;
+    private final long seed;
+    private final String workload;
+    private final OrderSettings settings;
+    private final ClientLoad load;
+    private final long healAtMicros;
+    private final boolean beyondBudget;
+    private final FaultPlan plan;
+    private final Deployment deployment;
 
-private Scenario(Builder builder) {
-this.replicas = builder.replicas;
-this.seed = builder.seed;
-this.workload = builder.workload;
-this.settings = builder.settings;
-this.load = builder.load;
-this.healAtMicros = builder.healAtMicros;
-this.beyondBudget = builder.beyondBudget;
-this.plan = builder.plan;
-this.deployment = builder.deployment;
+    private Scenario(Builder builder) {
+        this.replicas = builder.replicas;
+        this.seed = builder.seed;
+        this.workload = builder.workload;
+        this.settings = builder.settings;
+        this.load = builder.load;
+        this.healAtMicros = builder.healAtMicros;
+        this.beyondBudget = builder.beyondBudget;
+        this.plan = builder.plan;
+        this.deployment = builder.deployment;
 
         checkArgument(
                 replicas >= 1 && replicas <= GroupSize.MAX_REPLICAS,
@@ -67,7 +67,7 @@ this.deployment = builder.deployment;
                 replicas);
         checkArgument(
                 deployment.spareReplicas() >= 0 && deployment.spareReplicas() < replicas,
-                "expected fewer spare seats than %s replicas, got %s",
+                "expected fewer spare replicas than %s replicas, got %s",
                 replicas,
                 deployment.spareReplicas());
         checkArgument(
@@ -75,7 +75,7 @@ this.deployment = builder.deployment;
                         || (deployment.standbys() > 0
                                 && deployment.standbys() < replicas
                                 && deployment.spareReplicas() == 0),
-                "expected fewer standbys than %s replicas, and no spare seats beside them, got %s",
+                "expected fewer standbys than %s replicas, and no spare replicas beside them, got %s",
                 replicas,
                 deployment.standbys());
         checkArgument(
@@ -87,58 +87,65 @@ this.deployment = builder.deployment;
                 healAtMicros);
     }
 
-/** A builder with four replicas, seed 0, the workload {@code counter}, the default settings and no faults. */
-public static Builder builder() {
-return new Builder();
-}
+    /** A builder with four replicas, seed 0, the workload {@code counter}, the default settings and no faults. */
+    public static Builder builder() {
+        return new Builder();
+    }
 
-/** A builder with the values of this scenario. */
-public Builder toBuilder() {
-return builder().replicas(replicas).seed(seed).workload(workload).settings(settings).load(load).healAtMicros(healAtMicros).beyondBudget(beyondBudget).plan(plan).deployment(deployment);
-}
+    /** A builder with the values of this scenario. */
+    public Builder toBuilder() {
+        return builder()
+                .replicas(replicas)
+                .seed(seed)
+                .workload(workload)
+                .settings(settings)
+                .load(load)
+                .healAtMicros(healAtMicros)
+                .beyondBudget(beyondBudget)
+                .plan(plan)
+                .deployment(deployment);
+    }
 
-/** The number of replicas, with spare ones and standbys. */
-public int replicas() {
-return replicas;
-}
+    /** The number of replicas, with spare ones and standbys. */
+    public int replicas() {
+        return replicas;
+    }
 
-/** The seed of all random choices in the run. */
-public long seed() {
-return seed;
-}
+    /** The seed of all random choices in the run. */
+    public long seed() {
+        return seed;
+    }
 
-/** The name of the workload. */
-public String workload() {
-return workload;
-}
+    /** The name of the workload. */
+    public String workload() {
+        return workload;
+    }
 
-public OrderSettings settings() {
-return settings;
-}
+    public OrderSettings settings() {
+        return settings;
+    }
 
-public ClientLoad load() {
-return load;
-}
+    public ClientLoad load() {
+        return load;
+    }
 
-/** The virtual time at which all faults end, except Byzantine behaviour. */
-public long healAtMicros() {
-return healAtMicros;
-}
+    /** The virtual time at which all faults end, except Byzantine behaviour. */
+    public long healAtMicros() {
+        return healAtMicros;
+    }
 
-/** Whether more than f replicas may be faulty at a time. The invariants are still checked, and may break. */
-public boolean beyondBudget() {
-return beyondBudget;
-}
+    /** Whether more than f replicas may be faulty at a time. The invariants are still checked, and may break. */
+    public boolean beyondBudget() {
+        return beyondBudget;
+    }
 
-public FaultPlan plan() {
-return plan;
-}
+    public FaultPlan plan() {
+        return plan;
+    }
 
-public Deployment deployment() {
-return deployment;
-}
-
-    
+    public Deployment deployment() {
+        return deployment;
+    }
 
     public Scenario with(Deployment other) {
         return toBuilder().deployment(other).build();
@@ -152,12 +159,12 @@ return deployment;
         return toBuilder().load(other).build();
     }
 
-    /** With clients who ask for something else. */
+    /** The same scenario with the workload of this name. */
     public Scenario withWorkload(String other) {
         return toBuilder().workload(other).build();
     }
 
-    /** With faults that end then. */
+    /** The same scenario, with faults that end at this virtual time. */
     public Scenario healingAt(long otherMicros) {
         return toBuilder().healAtMicros(otherMicros).build();
     }
@@ -175,19 +182,19 @@ return deployment;
         return new GroupSize(replicas - deployment.spareReplicas() - deployment.standbys());
     }
 
-@Override
-public boolean equals(@Nullable Object other) {
-return other instanceof Scenario that && values().equals(that.values());
-}
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Scenario that && values().equals(that.values());
+    }
 
-@Override
-public int hashCode() {
-return values().hashCode();
-}
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
 
-private List<Object> values() {
-return List.of(replicas, seed, workload, settings, load, healAtMicros, beyondBudget, plan, deployment);
-}
+    private List<Object> values() {
+        return List.of(replicas, seed, workload, settings, load, healAtMicros, beyondBudget, plan, deployment);
+    }
 
     /** The replay string. */
     @Override
@@ -276,7 +283,7 @@ return List.of(replicas, seed, workload, settings, load, healAtMicros, beyondBud
     /**
      * The inverse of {@link #toString()}.
      *
-     * @throws IllegalArgumentException that says what was expected, whatever the text
+     * @throws IllegalArgumentException if the text is no replay string of this version
      */
     public static Scenario parse(String replay) {
         List<String> parts = PARTS.splitToList(replay);
@@ -291,21 +298,31 @@ return List.of(replicas, seed, workload, settings, load, healAtMicros, beyondBud
         String budget = conditions.get(0);
         checkArgument(
                 budget.equals(WITHIN) || budget.equals(BEYOND), "expected 'within' or 'beyond', got '%s'", budget);
-        return builder().replicas(number(parts.get(1), "replicas")).seed(longNumber(parts.get(2), "a seed")).workload(parts.get(3)).settings(settings(parts.get(4))).load(load(parts.get(5))).healAtMicros(longNumber(parts.get(6), "when faults end")).beyondBudget(budget.equals(BEYOND)).plan(FaultPlan.parse(parts.get(8))).deployment(deployment(conditions.subList(1, conditions.size()))).build();
+        return builder()
+                .replicas(number(parts.get(1), "replicas"))
+                .seed(longNumber(parts.get(2), "a seed"))
+                .workload(parts.get(3))
+                .settings(settings(parts.get(4)))
+                .load(load(parts.get(5)))
+                .healAtMicros(longNumber(parts.get(6), "when faults end"))
+                .beyondBudget(budget.equals(BEYOND))
+                .plan(FaultPlan.parse(parts.get(8)))
+                .deployment(deployment(conditions.subList(1, conditions.size())))
+                .build();
     }
 
     private static Deployment deployment(List<String> words) {
         Deployment deployment = Deployment.PLAIN;
         for (String word : words) {
             if (word.startsWith(SPARE)) {
-                deployment = deployment.withSpareReplicas(number(word.substring(SPARE.length()), "spare seats"));
+                deployment = deployment.withSpareReplicas(number(word.substring(SPARE.length()), "spare replicas"));
             } else if (word.startsWith(STANDBYS)) {
                 deployment = deployment.withStandbys(number(word.substring(STANDBYS.length()), "standbys"));
             } else if (word.equals(EMPTY)) {
                 deployment = deployment.withEmptyFolders();
             } else if (word.startsWith(CLOCK)) {
                 deployment = deployment.withClockMicros(
-                        longNumber(word.substring(CLOCK.length()), "how often clocks are told"));
+                        longNumber(word.substring(CLOCK.length()), "a period of clock readings"));
             } else if (Enums.getIfPresent(Formats.class, word).isPresent()) {
                 deployment = deployment.with(Formats.valueOf(word));
             } else {
@@ -392,74 +409,74 @@ return List.of(replicas, seed, workload, settings, load, healAtMicros, beyondBud
         }
     }
 
-/** Collects the values of a scenario. Each method sets the value that the accessor of the same name returns. */
-public static final class Builder {
-private int replicas = 4;
-private long seed;
-private String workload = "counter";
-private OrderSettings settings = OrderSettings.DEFAULT;
-private ClientLoad load = new ClientLoad(4, 25, 8, 0);
-private long healAtMicros;
-private boolean beyondBudget;
-private FaultPlan plan = FaultPlan.EMPTY;
-private Deployment deployment = Deployment.PLAIN;
+    /** Collects the values of a scenario. Each method sets the value that the accessor of the same name returns. */
+    public static final class Builder {
+        private int replicas = 4;
+        private long seed;
+        private String workload = "counter";
+        private OrderSettings settings = OrderSettings.DEFAULT;
+        private ClientLoad load = new ClientLoad(4, 25, 8, 0);
+        private long healAtMicros;
+        private boolean beyondBudget;
+        private FaultPlan plan = FaultPlan.EMPTY;
+        private Deployment deployment = Deployment.PLAIN;
 
-private Builder() {}
+        private Builder() {}
 
-public Builder replicas(int replicas) {
-this.replicas = replicas;
-return this;
-}
+        public Builder replicas(int replicas) {
+            this.replicas = replicas;
+            return this;
+        }
 
-public Builder seed(long seed) {
-this.seed = seed;
-return this;
-}
+        public Builder seed(long seed) {
+            this.seed = seed;
+            return this;
+        }
 
-public Builder workload(String workload) {
-this.workload = workload;
-return this;
-}
+        public Builder workload(String workload) {
+            this.workload = workload;
+            return this;
+        }
 
-public Builder settings(OrderSettings settings) {
-this.settings = settings;
-return this;
-}
+        public Builder settings(OrderSettings settings) {
+            this.settings = settings;
+            return this;
+        }
 
-public Builder load(ClientLoad load) {
-this.load = load;
-return this;
-}
+        public Builder load(ClientLoad load) {
+            this.load = load;
+            return this;
+        }
 
-public Builder healAtMicros(long healAtMicros) {
-this.healAtMicros = healAtMicros;
-return this;
-}
+        public Builder healAtMicros(long healAtMicros) {
+            this.healAtMicros = healAtMicros;
+            return this;
+        }
 
-public Builder beyondBudget(boolean beyondBudget) {
-this.beyondBudget = beyondBudget;
-return this;
-}
+        public Builder beyondBudget(boolean beyondBudget) {
+            this.beyondBudget = beyondBudget;
+            return this;
+        }
 
-public Builder plan(FaultPlan plan) {
-this.plan = plan;
-return this;
-}
+        public Builder plan(FaultPlan plan) {
+            this.plan = plan;
+            return this;
+        }
 
-public Builder deployment(Deployment deployment) {
-this.deployment = deployment;
-return this;
-}
+        public Builder deployment(Deployment deployment) {
+            this.deployment = deployment;
+            return this;
+        }
 
-/**
- * Returns the scenario.
- *
- * @throws IllegalArgumentException if a value is out of range, or the deployment leaves the group no voter
- */
-public Scenario build() {
-return new Scenario(this);
-}
-}
+        /**
+         * Returns the scenario.
+         *
+         * @throws IllegalArgumentException if a value is out of range, or the deployment leaves the group no voter
+         */
+        public Scenario build() {
+            return new Scenario(this);
+        }
+    }
 
     /** The format versions that replicas run (docs/formats.md). */
     public enum Formats {
@@ -470,16 +487,17 @@ return new Scenario(this);
     }
 
     /**
-     * How replicas are run.
+     * The way in which the replicas are run. Derive one from {@link #PLAIN}.
      *
-     * @param durability what their votes outlive; in modes other than {@link Durability#DURABLE} who crashes counts against f until it
-     *     is seated anew
-     * @param clockMicros how often each tells its clock while there is work; 0 if never
-     * @param signsForReal with the signatures of production, which take a hundred times as long as simulated ones
-     * @param spareReplicas how many of the last seats are not in the genesis. An authority adds them, and removes as many
-     * @param standbys how many of the last seats are standbys of the genesis
-     * @param hasEmptyFolders whether the replicas begin as on the network, and ask each other whether a boot is the first. It
-     *     has no effect in a group with spare seats or standbys
+     * @param durability the crashes that votes survive. Unless it is {@link Durability#DURABLE}, a crashed replica
+     *     counts against f until it has rejoined
+     * @param clockMicros the period of each replica's clock readings while there is work; 0 for none
+     * @param signsForReal whether the run uses Ed25519, which takes a hundred times as long as simulated signatures
+     * @param spareReplicas how many of the last replicas are not in the genesis. An authority adds them, and removes as
+     *     many
+     * @param standbys how many of the last replicas are standbys of the genesis
+     * @param hasEmptyFolders whether the replicas begin as on the network, and ask each other whether a boot is the
+     *     first. It has no effect in a group with spare replicas or standbys
      */
     public record Deployment(
             Durability durability,
@@ -489,7 +507,7 @@ return new Scenario(this);
             int spareReplicas,
             int standbys,
             boolean hasEmptyFolders) {
-        /** As it takes the least to imagine: nothing is forgotten and nobody tells a clock. */
+        /** The simplest deployment: durable votes, simulated signatures and no clock readings. */
         public static final Deployment PLAIN =
                 new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT2, 0, 0, false);
 
@@ -498,7 +516,7 @@ return new Scenario(this);
         public Deployment {
             checkArgument(
                     clockMicros == 0 || clockMicros >= CLOCK_LEAST_MICROS,
-                    "expected clocks to be told never, or every %s us at most, got %s",
+                    "expected no clock readings, or a period of at least %s us, got %s",
                     CLOCK_LEAST_MICROS,
                     clockMicros);
         }

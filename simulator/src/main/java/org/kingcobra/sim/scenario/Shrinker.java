@@ -10,9 +10,9 @@ import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.plan.FaultSimplifier;
 
 /**
- * Makes a scenario that fails smaller as long as it still fails: fewer faults (ddmin; Zeller and Hildebrandt, "Simplifying and
- * isolating failure-inducing input", TSE 2002), then fewer replicas, clients and operations, then milder and shorter faults, and
- * so on until nothing helps or all runs are used up.
+ * Shrinks a failing scenario for as long as it still fails. It removes faults first (ddmin; Zeller and Hildebrandt,
+ * "Simplifying and isolating failure-inducing input", TSE 2002). Then it removes replicas, clients and operations, and
+ * makes the faults milder and shorter. It repeats this until nothing helps or its runs are used up.
  */
 public final class Shrinker {
     private final Predicate<Scenario> stillFails;
@@ -27,10 +27,10 @@ public final class Shrinker {
     }
 
     /**
-     * The smallest scenario that was found to fail; the given one, if no other does.
+     * The smallest failing scenario that was found, which may be the given one.
      *
-     * @param stillFails whether a scenario fails in the same way; pure
-     * @param runs how often that may be asked
+     * @param stillFails a pure test of whether a scenario fails in the same way
+     * @param runs the most calls of that test
      */
     public static Scenario shrink(Scenario failing, Predicate<Scenario> stillFails, int runs) {
         Shrinker shrinker = new Shrinker(failing, stillFails, runs);
@@ -46,7 +46,7 @@ public final class Shrinker {
         return shrinker.smallest;
     }
 
-    /** Goes on from a scenario if it still fails. */
+    /** Adopts the candidate if it still fails. */
     private boolean accepts(Scenario candidate) {
         if (candidate.equals(smallest)) {
             return false;

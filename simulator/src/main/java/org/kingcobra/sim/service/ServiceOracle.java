@@ -150,19 +150,19 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof Answered answered) {
-onAnswered(answered);
-} else if (event instanceof Read read) {
-onRead(read);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof Answered answered) {
+            onAnswered(answered);
+        } else if (event instanceof Read read) {
+            onRead(read);
+        } else if (event instanceof RunEnded ended) {
+            onRunEnded(ended);
+        }
+    }
 
-private void onExecuted(Executed event) {
+    private void onExecuted(Executed event) {
         if (host == null) {
             host = newHost(event.host().rules());
             firstState = host.snapshot();

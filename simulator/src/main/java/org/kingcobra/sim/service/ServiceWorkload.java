@@ -172,13 +172,13 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
         public List<Check> invariants(Violations findings, Model.Order order) {
             int replicas = setting.genesis().replicas().size();
             Check readAnswers = event -> {
-if (event instanceof Read read) {
-Optional.ofNullable(draws.get(read.node() - replicas))
+                if (event instanceof Read read) {
+                    Optional.ofNullable(draws.get(read.node() - replicas))
                             .ifPresent(draw -> test.text()
                                     .value(read.operation(), read.reply())
                                     .ifPresent(draw::remember));
-}
-};
+                }
+            };
             return List.of(oracle.reportingTo(findings), readAnswers);
         }
     }

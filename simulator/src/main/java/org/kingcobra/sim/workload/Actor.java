@@ -9,40 +9,50 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.sim.random.RandomStream;
 
-/** What an honest client wants, as it goes along. */
+/** The program of an honest client. The simulator asks it for operations, and gives it the replies. */
 public interface Actor {
-    /** What it asks for next, in one envelope; empty if that depends on answers that have not come, or if it is done. */
+    /** The operations of the next envelope; empty if the actor waits for replies or is done. */
     List<RequestedOperation> next();
 
-    /** What it asks for next outside the order, to be asked in order where that fails; the answer is for the run's checks alone. */
+    /** The next fast read, if any. It is ordered if it fails. Only the run's checks see its reply. */
     default Optional<RequestedOperation> question() {
         return Optional.empty();
     }
 
-    /** Whether its program has crashed and starts again: it waits for no answer any more. Asked before each {@link #next}. */
+    /**
+     * Whether the program has crashed and starts again, so that it awaits no earlier reply. It is called before each
+     * {@link #next}.
+     */
     default boolean restarts() {
         return false;
     }
 
-    /** Whether it sets the services up. It then asks without delay and is never Byzantine, and the others wait until it is done. */
+    /**
+     * Whether the actor sets the services up. It then sends without delay and is never Byzantine, and the others wait
+     * until it is done.
+     */
     default boolean setsUp() {
         return false;
     }
 
-    /** What it asks for when all is over, to see that the group goes on, given what it has asked for last. */
+    /**
+     * The operations that are sent after the faults have ended, to show that the group is live.
+     *
+     * @param latest the operations of the actor's last envelope
+     */
     default List<RequestedOperation> farewell(List<RequestedOperation> latest) {
         return latest;
     }
 
-    /** Whether it is to hear the events of a topic. */
+    /** Whether the actor subscribes to a topic. */
     default boolean listensTo(String topic) {
         return false;
     }
 
-    /** An event that f+1 replicas have signed; some may be lost, none comes twice or after a later one. */
+    /** Receives an event that f+1 replicas have signed. Events may be lost, but are never repeated or reordered. */
     default void heard(TopicEvent event) {}
 
-    /** The answers to the oldest operations that were not answered yet. */
+    /** Receives the replies to the oldest unanswered envelope. */
     void answered(List<Reply> replies);
 
     /** Whether it needs every answer. If not, an instance of its client may be killed with operations in flight. */
@@ -50,10 +60,10 @@ public interface Actor {
         return true;
     }
 
-    /** Whether it has nothing more to ask for. */
+    /** Whether the actor has no more operations to send. */
     boolean isDone();
 
-    /** Asks for so many operations, a few in each envelope, whatever it is told. */
+    /** An actor that sends a fixed number of operations, a few in each envelope, and ignores the replies. */
     final class Script implements Actor {
         private final IntFunction<RequestedOperation> operations;
         private final Size size;
@@ -61,8 +71,10 @@ public interface Actor {
         private int asked;
 
         /**
-         * @param size how many of how many together
-         * @param operations by number, from 0; each is asked for once and in order
+         * Creates the actor.
+         *
+         * @param size the number of operations, and the most in one envelope
+         * @param operations makes each operation from its number; it is called once for each, in order from 0
          */
         public Script(Size size, RandomStream random, IntFunction<RequestedOperation> operations) {
             this.operations = operations;
@@ -82,7 +94,7 @@ public interface Actor {
 
         @Override
         public void answered(List<Reply> replies) {
-            // it would ask for the same whatever the answer
+            // Its requests do not depend on the replies.
         }
 
         @Override

@@ -9,9 +9,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * An honest client that is written as a real one is: against {@link Client}, or against client classes on top of it. It is asked for its
- * next step again and again, in one thread and in virtual time. It may crash between two steps; what it then has under way may take
- * effect or not.
+ * An honest client that is written like a real one, against {@link Client} or a class on top of it. The simulator calls
+ * its steps in one thread and in virtual time. It may crash between two steps, and its operations in flight may then
+ * take effect or not.
  */
 public abstract class ClientProgram implements Actor {
     protected final Size size;
@@ -21,7 +21,7 @@ public abstract class ClientProgram implements Actor {
     private int asked;
     private boolean isRunning;
 
-    /** @param size how many operations it asks for, and how many of them leave together */
+    /** @param size the number of its operations, and the most in one envelope */
     protected ClientProgram(Digest groupId, ClientId id, Size size) {
         this.groupId = groupId;
         this.id = id;
@@ -35,7 +35,7 @@ public abstract class ClientProgram implements Actor {
     /** The next step: submits operations, or nothing if it waits for answers. */
     protected abstract void step();
 
-    /** A question that changes nothing, for when there is nothing else to do and no answer to come. */
+    /** An operation that changes nothing. It is sent when the program has nothing to do and awaits no reply. */
     protected abstract RequestedOperation harmlessQuestion();
 
     /** Whether it crashes before its next step. */
@@ -88,7 +88,7 @@ public abstract class ClientProgram implements Actor {
 
     @Override
     public final void heard(TopicEvent event) {
-        if (!isDone()) { // else nobody would wait for what it asks now
+        if (!isDone()) { // The run would not wait for any further request.
             client.heard(event);
         }
     }

@@ -11,6 +11,6 @@ public interface OperationText {
 
     String answer(RequestedOperation operation, Reply reply);
 
-    /** Empty for an event of an unknown type. */
+    /** The text of an event; empty if its type is unknown. */
     Optional<String> event(String topic, ByteString payload);
 }

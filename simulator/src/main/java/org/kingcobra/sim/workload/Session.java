@@ -10,7 +10,7 @@ import org.kingcobra.sim.random.RandomStream;
 
 /** A workload in one run. */
 public interface Session {
-    /** The services; every incarnation of every replica makes its own from these. */
+    /** The services. Every incarnation of every replica creates its own instances from these. */
     List<Mount> mounts();
 
     /** The release before {@link #mounts}, for a workload that {@link Workload#isUpgraded is upgraded}. */
@@ -19,13 +19,14 @@ public interface Session {
     }
 
     /**
-     * Who asks, honestly.
+     * Creates the program of an honest client.
      *
-     * @param random the client's own
+     * @param client its number, from 0
+     * @param random the client's own stream
      */
     Actor actor(int client, RandomStream random);
 
-    /** What a clock of this run shows, given the virtual time that has passed. */
+    /** The time on a replica's clock after this much virtual time. */
     default long epochMicros(long passedMicros) {
         return passedMicros;
     }
@@ -33,7 +34,12 @@ public interface Session {
     /** A new model, in the state in which the services begin. */
     Model model();
 
-    /** What must hold beyond what holds of every service; violations go to the findings; the order is that of the run. */
+    /**
+     * The workload's own invariants, beside those of every run.
+     *
+     * @param findings collects their violations
+     * @param order the order in which the run executes operations
+     */
     default List<Check> invariants(Violations findings, Order order) {
         return List.of();
     }

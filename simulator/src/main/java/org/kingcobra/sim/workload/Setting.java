@@ -9,13 +9,14 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * Where a workload runs.
+ * The facts about a run that a workload needs.
  *
- * @param clients by number, as many as the workload's size says
- * @param signers the same clients with their keys, if the workload {@link Workload#signsDocuments signs documents}; else nobody
- * @param signatures how signatures of envelopes are checked in this run
+ * @param clients the clients by number, as many as the workload's size says
+ * @param signers the same clients with their keys, if the workload {@link Workload#signsDocuments signs documents};
+ *     otherwise empty
+ * @param signatures verifies the signatures of envelopes in this run
  * @param passedMicros the virtual time that has passed
- * @param clockMicros how often replicas tell their clocks; 0 if never
+ * @param clockMicros the period of the replicas' clock readings; 0 for none
  */
 public record Setting(
         Genesis genesis,
@@ -29,7 +30,7 @@ public record Setting(
         signers = ImmutableList.copyOf(signers);
     }
 
-    /** Where nobody looks at a clock. */
+    /** A setting without clocks and signers. */
     public Setting(Genesis genesis, List<ClientId> clients, SignatureCheck signatures) {
         this(genesis, clients, List.of(), signatures, () -> 0, 0);
     }

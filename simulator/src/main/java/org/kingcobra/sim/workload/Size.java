@@ -3,11 +3,11 @@ package org.kingcobra.sim.workload;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * How much is done in a run.
+ * The amount of work in a run. The constructor throws an {@link IllegalArgumentException} for a value out of range.
  *
- * @param clients who ask
- * @param operations that each asks for, about
- * @param together the most of them in one envelope
+ * @param clients the number of clients
+ * @param operations the approximate number of operations of each client
+ * @param together the most operations in one envelope
  */
 public record Size(int clients, int operations, int together) {
     public static final int CLIENTS_MAX = 100;

@@ -25,22 +25,23 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor.Script;
 
 /**
- * Any state machine: every replica has one, and one more, asked once and in order, says what they must answer.
+ * The workload of any state machine. Every replica has an instance. One more instance executes the operations once and
+ * in order, and gives the expected replies.
  *
- * @param machine makes a new one in its first state
- * @param asks what clients ask for
- * @param alone makes the one that no replica has, and who looks at it
+ * @param machine creates an instance in its first state
+ * @param asks gives the operations of the clients
+ * @param alone creates the reference instance, with its invariant
  */
 public record StateMachineWorkload(
         String name, Size size, Supplier<? extends StateMachine> machine, Asks asks, Supplier<Watched> alone)
         implements Workload {
-    /** What a client asks for. */
+    /** The source of the clients' operations. */
     @FunctionalInterface
     public interface Asks {
         /**
          * The payload of an operation.
          *
-         * @param number of the client's operations, from 0
+         * @param number its number among the client's operations, from 0
          */
         ByteString payload(int client, int number, RandomStream random);
     }
@@ -48,7 +49,7 @@ public record StateMachineWorkload(
     /**
      * A machine and an invariant of the test's own.
      *
-     * @param invariant is told of each operation and its answer, and throws an {@link AssertionError} if something is wrong
+     * @param invariant gets each operation and its reply, and throws an {@link AssertionError} if something is wrong
      */
     public record Watched(StateMachine machine, BiConsumer<Ordered, Reply> invariant) {}
 
@@ -92,8 +93,8 @@ public record StateMachineWorkload(
     }
 
     /**
-     * The demands on a user's state machine, seen at the one that executes each operation once and in order. I17: a refusal
-     * changes nothing. I21: the test's own invariant holds.
+     * Checks the reference instance of a user's state machine. I17: a refusal changes nothing. I21: the test's own
+     * invariant holds.
      */
     static final class MachineRules implements Model {
         private record Broken(String invariant, String what) {}
@@ -135,17 +136,21 @@ public record StateMachineWorkload(
             }
         }
 
-        /** Hears when something happens, and says what was broken until then. */
+        /** A check that reports the collected breaches at the next executed batch, which gives them a time. */
         Check reportingTo(Violations findings) {
             return event -> {
-if (event instanceof Executed executed) {
-for (Broken one : broken) {
+                if (event instanceof Executed executed) {
+                    for (Broken one : broken) {
                         findings.add(new Violation(
-                                one.invariant(), executed.atMicros(), Violation.NOWHERE, executed.sequence(), one.what()));
+                                one.invariant(),
+                                executed.atMicros(),
+                                Violation.NOWHERE,
+                                executed.sequence(),
+                                one.what()));
                     }
                     broken.clear();
-}
-};
+                }
+            };
         }
     }
 }

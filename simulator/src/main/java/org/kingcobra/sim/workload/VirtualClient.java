@@ -21,8 +21,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The client interface in virtual time, for client classes that are simulated as they are shipped. What is submitted leaves with the
- * next envelope; futures complete in the simulated thread. It asks until it is answered, so no outcome is indeterminate.
+ * A {@link Client} in virtual time, for client classes that are simulated as they are shipped. A submitted operation
+ * leaves with the next envelope, and its future completes in the simulated thread. It retries for ever, so no outcome
+ * is indeterminate.
  */
 final class VirtualClient implements Client {
     private record Submitted(RequestedOperation operation, CompletableFuture<Reply> reply) {}
@@ -87,7 +88,7 @@ final class VirtualClient implements Client {
         return () -> own.remove(listener);
     }
 
-    /** The run's own invariants look at what replicas sign. */
+    /** It is always empty, because the run's own invariants check the replicas' replies. */
     @Override
     public List<ReplicaFault> faults() {
         return List.of();
@@ -128,7 +129,7 @@ final class VirtualClient implements Client {
         replies.forEach(this::answered);
     }
 
-    /** As the shipped client tells its callers; the number matters to nobody here. */
+    /** Completes a future as the shipped client does. The operation's number in the exception is a dummy. */
     private void answered(Reply reply) {
         CompletableFuture<Reply> waiting = sent.remove().reply();
         if (reply.is(CoreStatus.RESULT_FORGOTTEN)) {

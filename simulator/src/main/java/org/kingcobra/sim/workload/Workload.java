@@ -4,21 +4,23 @@ import java.util.Optional;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * Services and who asks them for what. Equal settings give equal sessions. To be found by name, in replay strings and on the
- * command line, a workload is named in {@code META-INF/services} and has a constructor without parameters.
+ * The services of a run, and the operations that its clients send. Equal settings must give equal sessions.
+ *
+ * <p>Replay strings and the command line find a workload by its name. For that it must be listed in
+ * {@code META-INF/services}, and have a constructor without parameters.
  */
 public interface Workload {
-    /** A lower-case word. */
+    /** The name, of lower-case letters, digits and hyphens. */
     String name();
 
     Size size();
 
-    /** How often it is drawn beside others: what costs much is not needed each time to try the protocol below it. */
+    /** The weight with which the workload is drawn among the others. An expensive one should have a low weight. */
     default int lots() {
         return 1;
     }
 
-    /** Whether nothing much happens in it where no replica tells its clock. */
+    /** Whether the services need agreed time, so that every run must have clock readings. */
     default boolean needsTime() {
         return false;
     }
@@ -28,7 +30,7 @@ public interface Workload {
         return false;
     }
 
-    /** Whether clients sign what services verify, beside their envelopes: they then have real keys. */
+    /** Whether the clients sign documents that the services verify. They then have real keys. */
     default boolean signsDocuments() {
         return false;
     }
@@ -53,9 +55,9 @@ public interface Workload {
         return Optional.empty();
     }
 
-    /** The same with more or less to do; a workload that needs certain clients may give itself more of them. */
+    /** The same workload in another size. A workload that needs certain clients may add them. */
     Workload sized(Size size);
 
-    /** What one run of it consists of. */
+    /** Creates the state of one run. */
     Session begin(Setting setting);
 }

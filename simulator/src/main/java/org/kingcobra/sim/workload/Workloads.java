@@ -28,22 +28,26 @@ public final class Workloads {
         return found;
     }
 
-    /** In the order of the alphabet. */
+    /** The names, in alphabetical order. */
     public static List<String> names() {
         return List.copyOf(BY_NAME.keySet());
     }
 
-    /** Others are of tests, which alone can run them. */
+    /** Whether a workload has this name. Only its own test can run any other. */
     public static boolean isKnown(String name) {
         return BY_NAME.containsKey(name);
     }
 
-    /** The name of one, drawn by lot. */
+    /** Draws the name of a workload, by the workloads' weights. */
     public static String draw(RandomStream random) {
         return random.pick(LOTS);
     }
 
-    /** By name, in its usual size. */
+    /**
+     * The workload of this name, in its usual size.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
     public static Workload named(String name) {
         checkArgument(isKnown(name), "expected one of %s, got '%s'", names(), name);
         return requireNonNull(BY_NAME.get(name));

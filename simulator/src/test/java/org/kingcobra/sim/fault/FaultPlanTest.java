@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FaultPlanTest {
-    // a replay string must be read in ten years: who changes this form gives it a new version
+    // Old replay strings must stay readable, so a change of this form needs a new version.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -55,7 +55,7 @@ class FaultPlanTest {
                     part,0-5,               | expected a node
                     crash,1,5+              | expected one of crash
                     crash,1,99999999999999999999 | expected microseconds""")
-    void whatIsNoFaultIsRefusedWithWhatWasExpected(String text, String expected) {
+    void invalidTextIsRefusedWithTheExpectedForm(String text, String expected) {
         IllegalArgumentException refused = assertThrows(IllegalArgumentException.class, () -> FaultPlan.parse(text));
         assertTrue(String.valueOf(refused.getMessage()).contains(expected), refused.getMessage());
     }

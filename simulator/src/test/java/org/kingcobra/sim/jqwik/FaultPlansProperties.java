@@ -40,7 +40,7 @@ class FaultPlansProperties {
     }
 
     @Example
-    void aPlanThatFailsWhateverItHoldsShrinksToTheEmptyOne() {
+    void aPlanThatAlwaysFailsShrinksToTheEmptyOne() {
         assertEquals(FaultPlan.EMPTY, shrunk(plan -> true));
     }
 
@@ -53,7 +53,7 @@ class FaultPlansProperties {
         assertEquals(FaultPlan.of(new Fault.Crash(0, 0), new Fault.Crash(0, 0)), shrunk);
     }
 
-    /** What jqwik reports of a failing plan, by the same steps. */
+    /** Shrinks a failing plan by jqwik's own steps. */
     private static FaultPlan shrunk(Predicate<FaultPlan> fails) {
         RandomGenerator<FaultPlan> generator = FaultPlans.among(7).plans().generator(1_000);
         Random random = new Random(7);

@@ -28,7 +28,9 @@ class DiscoveryListenerTest {
         void another() {}
     }
 
-    /** What JUnit says of methods that are no business of ours. */
+    /**
+     * Methods without {@code @SimTest}, which JUnit alone reports.
+     */
     static class OfOthers {
         @Test
         int four() {

@@ -48,7 +48,7 @@ import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Tests in simulation as JUnit runs them: what differs between processes differs between replicas. */
+/** Simulation tests as JUnit runs them: anything that differs between processes differs between replicas. */
 @Tag("full")
 class SeparateClassesTest {
     @TempDir
@@ -64,7 +64,7 @@ class SeparateClassesTest {
         System.clearProperty(ReportPage.FOLDER_PROPERTY);
     }
 
-    /** What the failures say; nothing if all tests passed. */
+    /** The messages of the failures; empty if all tests passed. */
     private static String failures(DiscoverySelector selector, int tests) {
         LauncherDiscoveryRequest request =
                 LauncherDiscoveryRequestBuilder.request().selectors(selector).build();

@@ -279,7 +279,7 @@ class ServiceSimTest {
         String report = failure(sim);
 
         assertHas(report, "violates I23", "adds Count (declare it after service.since(2))");
-        assertFalse(report.contains("own bug"), report);
+        assertFalse(report.contains("library bug"), report);
     }
 
     private static Sim small() {

@@ -34,7 +34,7 @@ import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
 
-/** What happens to tests of good and of broken services. */
+/** The outcomes of tests of good and of broken services. */
 class SimRunsTest {
     private static final int SHRINKING_RUNS = 12;
 
@@ -122,7 +122,7 @@ class SimRunsTest {
     }
 
     @Test
-    void theSmallestRunThatFailedIsToldThoughItWouldPassTheNextTime() {
+    void theSmallestRunThatFailedIsReportedThoughItWouldPassTheNextTime() {
         AtomicInteger runs = new AtomicInteger();
         // After a first boot from empty folders, the services are made once the run has been counted.
         Sim sim = new Sim()
@@ -169,7 +169,7 @@ class SimRunsTest {
         new SimRuns(mended, List.of(), new Settings(1, replay), page, SHRINKING_RUNS).run();
     }
 
-    /** The group answers for it that it has failed, and so it must alone. */
+    /** The group replies that the service has failed, and so must the model. */
     @SimTest(schedules = 20)
     void anExpectedExceptionPasses(Sim sim) {
         sim.stateMachine(Reader::new, SimRunsTest::number)
@@ -197,7 +197,7 @@ class SimRunsTest {
     }
 
     @Test
-    void whatStopsTheRunItselfIsToldWithTheStringThatReplaysIt() {
+    void anErrorThatStopsTheRunIsReportedWithItsReplayString() {
         Sim sim = new Sim().stateMachine(Counting::new, (client, number, random) -> {
             throw new AssertionError("never");
         });
@@ -209,7 +209,7 @@ class SimRunsTest {
     }
 
     @Test
-    void whereNobodyIsHonestNothingIsTested() {
+    void aTestWithoutAnHonestClientIsRefused() {
         Sim sim = new Sim()
                 .stateMachine(Counting::new, SimRunsTest::add)
                 .clients(1, 20)
@@ -233,7 +233,7 @@ class SimRunsTest {
     }
 
     @Test
-    void aTestWithoutAServiceIsToldWhatIsMissing() {
+    void aTestWithoutAServiceFailsAndNamesTheMissingCall() {
         IllegalStateException thrown = assertThrows(
                 IllegalStateException.class, () -> runs(new Sim(), 1).run());
         assertEquals("expected the test to call service(...), stateMachine(...) or workload(...)", thrown.getMessage());
@@ -270,7 +270,7 @@ class SimRunsTest {
     }
 
     @Test
-    void aFailureIsToldAlikeHoweverSlowTheMachineIs() {
+    void aFailureReadsTheSameOnASlowMachine() {
         String first = failure(Refusing::new).replaceAll("timeline: .*", "");
         Supplier<StateMachine> slow = () -> {
             for (long end = System.nanoTime() + 2_000_000; System.nanoTime() < end; ) {

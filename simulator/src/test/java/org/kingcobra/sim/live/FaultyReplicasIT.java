@@ -40,7 +40,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.fault.Behaviour;
 
-/** Each way to misbehave, in a real group under load: the answers stay right, the group goes on, and who can be proved faulty is named. */
+/**
+ * Each behaviour in a real group under load. The replies stay right, the group stays live, and provable faults are
+ * reported.
+ */
 class FaultyReplicasIT {
     private static final int ANSWERS = 600;
 
@@ -53,7 +56,7 @@ class FaultyReplicasIT {
     private static final Set<Behaviour> AT_RESTARTS =
             EnumSet.of(Behaviour.FALSE_STATE, Behaviour.FALSE_STOP_DATA, Behaviour.FALSE_SYNC);
 
-    /** What a replica cannot do without signing two things, or something that no client has signed. */
+    /** The behaviours that sign two values, or an envelope that no client has signed. */
     private static final Set<Behaviour> PROVABLE = EnumSet.of(
             Behaviour.EQUIVOCATOR,
             Behaviour.RECANTING,
@@ -101,7 +104,7 @@ class FaultyReplicasIT {
         try (FaultyReplicas replicas = FaultyReplicas.start(4, options, Mount.of(Counting::new));
                 Client client = replicas.group().client(Identities.generate())) {
             ReplicaGroup group = replicas.group();
-            replicas.begin(faultySeat(behaviour), behaviour);
+            replicas.begin(faultyReplica(behaviour), behaviour);
             play(behaviour, client, new Controls(replicas::acted, group::crash, group::restart, group::metrics));
         }
     }
@@ -126,7 +129,7 @@ class FaultyReplicasIT {
         try (FaultyTlsGroup group = new FaultyTlsGroup(folder, Mount.of(Counting::new))) {
             group.startAll();
             try (Client client = Clients.connect(group.config, Identities.generate(), PATIENT.client())) {
-                group.faults.begin(faultySeat(behaviour), behaviour);
+                group.faults.begin(faultyReplica(behaviour), behaviour);
                 play(
                         behaviour,
                         client,
@@ -137,7 +140,7 @@ class FaultyReplicasIT {
                                 replicaId -> group.server(replicaId).metrics()));
                 for (int replicaId = 0; replicaId < 4; replicaId++) {
                     ReplicaServer server = group.server(replicaId);
-                    if (replicaId != faultySeat(behaviour)) {
+                    if (replicaId != faultyReplica(behaviour)) {
                         Awaitility.await("replica " + replicaId)
                                 .atMost(Duration.ofMinutes(1))
                                 .until(() -> server.status()
@@ -156,7 +159,7 @@ class FaultyReplicasIT {
             IntFunction<ReplicaMetrics> metrics) {}
 
     /** Replica 0 leads first. */
-    private static int faultySeat(Behaviour behaviour) {
+    private static int faultyReplica(Behaviour behaviour) {
         return AT_RESTARTS.contains(behaviour) ? 1 : 0;
     }
 
@@ -166,7 +169,7 @@ class FaultyReplicasIT {
     }
 
     private void play(Behaviour behaviour, Client client, Controls group) {
-        int faulty = faultySeat(behaviour);
+        int faulty = faultyReplica(behaviour);
         long startNanos = System.nanoTime();
         for (int round = 0;
                 !group.acted.get().containsKey(behaviour)
@@ -214,7 +217,7 @@ class FaultyReplicasIT {
         return client.faults().stream().anyMatch(ReplicaFault::isProof);
     }
 
-    /** Asks for so many more counts. Each must come exactly once, in the order that a leader chose. */
+    /** Requests this many more counts. Each must come exactly once, in the order that a leader chose. */
     private void count(Client client, int answers) {
         Queue<CompletableFuture<Reply>> inFlight = new ArrayDeque<>();
         Set<Integer> counts = new TreeSet<>();

@@ -30,7 +30,7 @@ import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
 
-/** Four replicas in this JVM, with TLS over loopback and a folder each. What a faulty one says travels on its own links. */
+/** Four replicas in this JVM, with TLS over loopback and a folder each. A faulty replica uses its own links. */
 final class FaultyTlsGroup implements AutoCloseable {
     final GroupConfig config;
     final FaultyLinks faults;

@@ -39,57 +39,60 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S9")
-    void whoGotTheOtherProposalBeforeAPartitionExecutesWhatTheNextLeaderDecides() {
-        TestCluster stage = TestCluster.of(1, 4).behaviours(0, Behaviour.SILENT);
-        ByteString first = stage.rogues().envelope(0, 1, "to the first");
-        ByteString second = stage.rogues().envelope(0, 1, "to the second");
-        Slot slot = stage.slot(0, 1);
-        stage.cutOff(1, 3_000, 900_000);
-        stage.at(1_000, () -> {
-            stage.say(0, 1, proposal(stage, slot, first));
-            stage.say(0, 2, proposal(stage, slot, second));
-            stage.say(0, 3, proposal(stage, slot, second));
+    void aReplicaThatGotTheOtherProposalBeforeAPartitionExecutesTheNextLeadersDecision() {
+        TestCluster cluster = TestCluster.of(1, 4).behaviours(0, Behaviour.SILENT);
+        ByteString first = cluster.rogues().envelope(0, 1, "to the first");
+        ByteString second = cluster.rogues().envelope(0, 1, "to the second");
+        Slot slot = cluster.slot(0, 1);
+        cluster.cutOff(1, 3_000, 900_000);
+        cluster.at(1_000, () -> {
+            cluster.say(0, 1, proposal(cluster, slot, first));
+            cluster.say(0, 2, proposal(cluster, slot, second));
+            cluster.say(0, 3, proposal(cluster, slot, second));
         });
-        stage.at(2_500, () -> {
-            stage.say(0, 1, cast(stage, 0, SignedKind.WRITE, slot, first));
+        cluster.at(2_500, () -> {
+            cluster.say(0, 1, cast(cluster, 0, SignedKind.WRITE, slot, first));
             for (int to = 2; to < 4; to++) {
-                stage.say(0, to, cast(stage, 0, SignedKind.WRITE, slot, second));
+                cluster.say(0, to, cast(cluster, 0, SignedKind.WRITE, slot, second));
             }
-            stage.say(0, 1, cast(stage, 0, SignedKind.ACCEPT, slot, first));
+            cluster.say(0, 1, cast(cluster, 0, SignedKind.ACCEPT, slot, first));
         });
-        stage.survives();
-        assertEquals(0, stage.rogues().granted(1, "to the first"));
-        assertEquals(1, stage.rogues().granted(2, "to the second"));
+        cluster.survives();
+        assertEquals(0, cluster.rogues().granted(1, "to the first"));
+        assertEquals(1, cluster.rogues().granted(2, "to the second"));
     }
 
-    /** The test of the test: what more than f can do is seen, and convicts them. */
+    /**
+     * A test of the checks: they see the fork that more than f replicas can cause, and those replicas are convicted.
+     */
     @Test
     void moreThanFThatConspireDivideTheOthersAndThatIsSeen() {
-        TestCluster stage = TestCluster.of(1, 4).behaviours(0, Behaviour.SILENT).behaviours(1, Behaviour.SILENT);
-        Slot slot = stage.slot(0, 1);
+        TestCluster cluster =
+                TestCluster.of(1, 4).behaviours(0, Behaviour.SILENT).behaviours(1, Behaviour.SILENT);
+        Slot slot = cluster.slot(0, 1);
         for (int victim = 2; victim < 4; victim++) {
             int to = victim;
-            ByteString envelope = stage.rogues().envelope(0, 1, "to " + victim);
-            stage.at(100, () -> stage.say(0, to, proposal(stage, slot, envelope)));
+            ByteString envelope = cluster.rogues().envelope(0, 1, "to " + victim);
+            cluster.at(100, () -> cluster.say(0, to, proposal(cluster, slot, envelope)));
             for (int faulty = 0; faulty < 2; faulty++) {
                 for (SignedKind kind : List.of(SignedKind.WRITE, SignedKind.ACCEPT)) {
                     int from = faulty;
-                    stage.at(1_000, () -> stage.say(from, to, cast(stage, from, kind, slot, envelope)));
+                    cluster.at(1_000, () -> cluster.say(from, to, cast(cluster, from, kind, slot, envelope)));
                 }
             }
         }
-        stage.runUntil(1_000_000);
-        assertTrue(stage.violations().stream().anyMatch(violation -> violation.startsWith("I1")), stage.toString());
+        cluster.runUntil(1_000_000);
+        assertTrue(cluster.violations().stream().anyMatch(violation -> violation.startsWith("I1")), cluster.toString());
     }
 
-    private static Message proposal(TestCluster stage, Slot slot, ByteString envelope) {
+    private static Message proposal(TestCluster cluster, Slot slot, ByteString envelope) {
         Batch batch = Batch.of(List.of(envelope));
-        return new Message.Propose(stage.signed(0, SignedKind.PROPOSE, slot, batch.digest()), batch);
+        return new Message.Propose(cluster.signed(0, SignedKind.PROPOSE, slot, batch.digest()), batch);
     }
 
-    private static Message cast(TestCluster stage, int from, SignedKind kind, Slot slot, ByteString envelope) {
+    private static Message cast(TestCluster cluster, int from, SignedKind kind, Slot slot, ByteString envelope) {
         return new Message.VoteMessage(
-                stage.signed(from, kind, slot, Batch.of(List.of(envelope)).digest()));
+                cluster.signed(from, kind, slot, Batch.of(List.of(envelope)).digest()));
     }
 
     @Test
@@ -135,13 +138,13 @@ class AgreementScenariosTest {
         assertTrue(inSyncs > 0, "no SYNC held a STOPDATA with one");
     }
 
-    /** Whether a quorum has not signed what it shows as if one had. */
-    private static boolean isFalse(TestCluster stage, SignedStopData data) {
+    /** Whether the message shows a certificate that no quorum has signed. */
+    private static boolean isFalse(TestCluster cluster, SignedStopData data) {
         try {
             return StopDataBodyProto.parseFrom(data.body()).getUndecidedList().stream()
                     .flatMap(shown -> MessageCodec.decodeCertificate(shown).stream())
-                    .anyMatch(shown -> !shown.isValid(stage.membership(), SignedKind.WRITE)
-                            && !shown.isValid(stage.membership(), SignedKind.ACCEPT));
+                    .anyMatch(shown -> !shown.isValid(cluster.membership(), SignedKind.WRITE)
+                            && !shown.isValid(cluster.membership(), SignedKind.ACCEPT));
         } catch (InvalidProtocolBufferException e) {
             return false;
         }
@@ -153,11 +156,11 @@ class AgreementScenariosTest {
         int withDifferentSyncs = 0;
         for (int seed = 0; seed < 10; seed++) {
             TreeSet<Digest> syncs = new TreeSet<>();
-            TestCluster stage = TestCluster.of(seed, 4)
+            TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.EQUIVOCATOR)
                     .cutOff(0, 5_000, 400_000)
                     .survives();
-            stage.behaviours()
+            cluster.behaviours()
                     .count(
                             1,
                             message -> message instanceof Message.Sync sync
@@ -170,7 +173,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S9")
-    void whoVotesForTwoValuesIsConvicted() {
+    void aReplicaThatVotesForTwoValuesIsConvicted() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
                     .behaviours(2, Behaviour.DOUBLE_VOTER)
@@ -183,11 +186,11 @@ class AgreementScenariosTest {
     @Attack("S1")
     void trueVotesUnderFalseNamesConvictNobodyAndCountForNothing() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4)
+            TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviours(1, Behaviour.IMPERSONATOR)
                     .survives()
                     .misbehaved(Behaviour.IMPERSONATOR);
-            assertTrue(stage.accused().isEmpty(), "nobody has signed two values");
+            assertTrue(cluster.accused().isEmpty(), "nobody has signed two values");
         }
     }
 
@@ -217,11 +220,11 @@ class AgreementScenariosTest {
     void thirdsOfSevenAndTenThatConspireDivideNobody() {
         int convicted = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 7)
+            TestCluster cluster = TestCluster.of(seed, 7)
                     .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC)
                     .behaviours(1, Behaviour.EQUIVOCATOR, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_STOP_DATA)
                     .survives();
-            convicted += stage.accused().contains(0) ? 1 : 0;
+            convicted += cluster.accused().contains(0) ? 1 : 0;
         }
         assertTrue(
                 convicted > TestCluster.seeds(SEEDS) / 2,

@@ -15,7 +15,9 @@ import org.kingcobra.sim.internal.group.CrashTrigger;
 import org.kingcobra.sim.internal.group.CrashTrigger.Step;
 import org.kingcobra.sim.internal.group.TestCluster;
 
-/** Leaders that crash at each step of the protocol: before a peer is told, when one is, and when all are. */
+/**
+ * Leaders that crash at each step of the protocol: before any peer has the message, when one has, and when all have.
+ */
 class CrashScenariosTest {
     private static final long CUT_OFF_MICROS = 3_000;
     private static final long REUNITED_MICROS = 700_000;
@@ -56,36 +58,37 @@ class CrashScenariosTest {
 
     @ParameterizedTest
     @EnumSource(Step.class)
-    void aLeaderThatCrashesAtAnyStepAndFindsAnEmptyDiskIsSeatedAnew(Step step) {
+    void aLeaderThatCrashesAtAnyStepAndFindsAnEmptyDiskRejoins(Step step) {
         for (int copies : copies(step, 1)) {
             crash(step, 1, copies, Optional.of(DiskOutcome.LOST_DIRECTORY));
         }
     }
 
     private static List<Integer> copies(Step step, int f) {
-        int others = step == Step.STOP_DATA ? 2 * f : 3 * f; // so many others' STOPDATAs are enough
+        int others = step == Step.STOP_DATA ? 2 * f : 3 * f; // This many STOPDATAs of others are enough.
         List<Integer> all = f == 1 ? List.of(0, 1, others) : List.of(1, others);
-        return step.isSaid() ? all : List.of(0);
+        return step.isMessage() ? all : List.of(0);
     }
 
-    /** As many leaders as may crash, each in its own regency; the first is only cut off where a change of leaders is wanted. */
+    /** Crashes f leaders, each in its own regency. If the step needs a leader change, the first is only cut off. */
     private static void crash(Step step, int f, int copies, Optional<DiskOutcome> found) {
         int operations =
                 step == Step.CHECKPOINT || step == Step.STABLE ? 32 : 16; // enough for a checkpoint under each leader
-        TestCluster stage = new TestCluster(copies, new TestCluster.Size(3 * f + 1, 4, operations));
+        TestCluster cluster = new TestCluster(copies, new TestCluster.Size(3 * f + 1, 4, operations));
         int first = step.isOfLeaderChange() ? 1 : 0;
         if (step.isOfLeaderChange()) {
-            stage.cutOff(0, CUT_OFF_MICROS, REUNITED_MICROS);
+            cluster.cutOff(0, CUT_OFF_MICROS, REUNITED_MICROS);
         }
-        List<CrashTrigger> ambushes = new ArrayList<>();
+        List<CrashTrigger> triggers = new ArrayList<>();
         for (int replicaId = first; replicaId < first + f; replicaId++) {
-            CrashTrigger ambush = stage.ambush(replicaId, step, copies);
-            stage.afterAmbush(ambush, found);
-            ambushes.add(ambush);
+            CrashTrigger trigger = cluster.crashAt(replicaId, step, copies);
+            cluster.afterCrash(trigger, found);
+            triggers.add(trigger);
         }
-        stage.run().settleAt(REUNITED_MICROS).holds();
-        // who comes back soon may be followed after all, and no other leader is asked for
-        List<CrashTrigger> expected = found.isPresent() ? ambushes.subList(0, 1) : ambushes;
-        expected.forEach(ambush -> assertTrue(ambush.isSprung(), () -> "nobody came to " + step + ": " + stage));
+        cluster.run().settleAt(REUNITED_MICROS).holds();
+        // A leader that comes back soon may keep its regency.
+        List<CrashTrigger> expected = found.isPresent() ? triggers.subList(0, 1) : triggers;
+        expected.forEach(
+                trigger -> assertTrue(trigger.hasFired(), () -> "no replica reached " + step + ": " + cluster));
     }
 }

@@ -30,49 +30,49 @@ class ForgeryScenariosTest {
     @Attack({"E1", "S1", "L2"})
     void anOperationThatNoClientSignedIsExecutedByNobodyAndConvictsTheLeaderThatProposedIt() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4)
+            TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviours(0, Behaviour.FORGER)
                     .survives()
                     .convicts(0);
-            assertTrue(
-                    stage.behaviours().evidence().stream().anyMatch(found -> found instanceof Evidence.ForgedEnvelope));
+            assertTrue(cluster.behaviours().evidence().stream()
+                    .anyMatch(found -> found instanceof Evidence.ForgedEnvelope));
         }
     }
 
     @Test
     @Attack("S2")
     void anEnvelopeWithoutASignatureIsOrderedByNobody() throws InvalidProtocolBufferException {
-        TestCluster stage = TestCluster.of(1, 4);
-        ByteString unsigned = SignedEnvelope.parseFrom(stage.rogues().envelope(0, 1, "unsigned")).toBuilder()
+        TestCluster cluster = TestCluster.of(1, 4);
+        ByteString unsigned = SignedEnvelope.parseFrom(cluster.rogues().envelope(0, 1, "unsigned")).toBuilder()
                 .clearSignature()
                 .build()
                 .toByteString();
-        stage.at(5_000, () -> stage.rogues().request(unsigned));
-        stage.at(10_000, () -> stage.rogues().request(stage.rogues().envelope(0, 1, "signed")));
-        stage.survives();
-        assertEquals(0, stage.rogues().granted(1, "unsigned"));
-        assertEquals(1, stage.rogues().granted(1, "signed"), "the number is free");
-        assertTrue(stage.accused().isEmpty(), "no replica is to blame for what a stranger sends");
+        cluster.at(5_000, () -> cluster.rogues().request(unsigned));
+        cluster.at(10_000, () -> cluster.rogues().request(cluster.rogues().envelope(0, 1, "signed")));
+        cluster.survives();
+        assertEquals(0, cluster.rogues().granted(1, "unsigned"));
+        assertEquals(1, cluster.rogues().granted(1, "signed"), "the number is free");
+        assertTrue(cluster.accused().isEmpty(), "no replica is to blame for what a stranger sends");
     }
 
     @Test
     @Attack("S3")
     void nobodySpeaksForAClientWithoutItsKey() throws InvalidProtocolBufferException {
-        TestCluster stage = TestCluster.of(2, 4);
-        SignedEnvelope own = SignedEnvelope.parseFrom(stage.rogues().envelope(2, 1, "stolen"));
-        SignedEnvelope another = SignedEnvelope.parseFrom(stage.rogues().envelope(1, 1, "stolen"));
+        TestCluster cluster = TestCluster.of(2, 4);
+        SignedEnvelope own = SignedEnvelope.parseFrom(cluster.rogues().envelope(2, 1, "stolen"));
+        SignedEnvelope another = SignedEnvelope.parseFrom(cluster.rogues().envelope(1, 1, "stolen"));
         ByteString stolen =
                 own.toBuilder().setSignature(another.getSignature()).build().toByteString();
-        stage.at(5_000, () -> stage.rogues().request(stolen));
-        stage.at(10_000, () -> stage.rogues().request(stage.rogues().envelope(2, 1, "its own")));
-        stage.survives();
-        assertEquals(0, stage.rogues().granted(1, "stolen"));
-        assertEquals(1, stage.rogues().granted(1, "its own"), "the number is free");
+        cluster.at(5_000, () -> cluster.rogues().request(stolen));
+        cluster.at(10_000, () -> cluster.rogues().request(cluster.rogues().envelope(2, 1, "its own")));
+        cluster.survives();
+        assertEquals(0, cluster.rogues().granted(1, "stolen"));
+        assertEquals(1, cluster.rogues().granted(1, "its own"), "the number is free");
     }
 
     @Test
     @Attack("S4")
-    void whatWasOrderedOnceAndIsProposedAgainExecutesNoSecondTime() {
+    void anOrderedEnvelopeThatIsProposedAgainExecutesNoSecondTime() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster few =
                     TestCluster.of(seed, 4).behaviours(0, Behaviour.REPLAYER).survives();
@@ -86,53 +86,53 @@ class ForgeryScenariosTest {
         }
     }
 
-    private static boolean isProposedAgain(TestCluster stage, Message message) {
+    private static boolean isProposedAgain(TestCluster cluster, Message message) {
         return message instanceof Message.Propose propose
                 && propose.batch().envelopes().stream()
-                        .anyMatch(envelope -> stage.behaviours()
+                        .anyMatch(envelope -> cluster.behaviours()
                                 .wasOrderedBefore(propose.vote().slot().sequence(), envelope));
     }
 
     @Test
     @Attack({"S4", "L11"})
     void aClientThatBeginsToCountAnewExecutesNothingASecondTime() {
-        TestCluster stage = TestCluster.of(3, 4);
+        TestCluster cluster = TestCluster.of(3, 4);
         for (int incarnation = 0; incarnation < 5; incarnation++) {
             String words = incarnation == 0 ? "first incarnation" : "later incarnation " + incarnation;
-            stage.at(
+            cluster.at(
                     20_000L * incarnation,
-                    () -> stage.rogues().request(stage.rogues().envelope(3, 1, words)));
-            stage.at(
+                    () -> cluster.rogues().request(cluster.rogues().envelope(3, 1, words)));
+            cluster.at(
                     20_000L * incarnation + 10_000,
-                    () -> stage.rogues().request(stage.rogues().envelope(3, 1, "first incarnation")));
+                    () -> cluster.rogues().request(cluster.rogues().envelope(3, 1, "first incarnation")));
         }
-        stage.survives();
-        assertEquals(1, stage.rogues().granted(0, "first incarnation"));
+        cluster.survives();
+        assertEquals(1, cluster.rogues().granted(0, "first incarnation"));
         for (int incarnation = 1; incarnation < 5; incarnation++) {
-            assertEquals(0, stage.rogues().granted(0, "later incarnation " + incarnation));
+            assertEquals(0, cluster.rogues().granted(0, "later incarnation " + incarnation));
         }
     }
 
     @Test
     @Attack("L7")
     void impossibleOperationNumbersAreTakenByNobody() {
-        TestCluster stage = TestCluster.of(4, 4);
+        TestCluster cluster = TestCluster.of(4, 4);
         long[] numbers = {0, -1, -2, Long.MIN_VALUE, Long.MAX_VALUE};
         for (long number : numbers) {
-            stage.at(5_000, () -> stage.rogues().request(stage.rogues().envelope(2, number, "number " + number)));
+            cluster.at(5_000, () -> cluster.rogues().request(cluster.rogues().envelope(2, number, "number " + number)));
         }
-        stage.at(10_000, () -> stage.rogues().request(stage.rogues().envelope(2, 1, "number 1")));
-        stage.survives();
+        cluster.at(10_000, () -> cluster.rogues().request(cluster.rogues().envelope(2, 1, "number 1")));
+        cluster.survives();
         for (long number : numbers) {
-            assertEquals(0, stage.rogues().granted(1, "number " + number));
+            assertEquals(0, cluster.rogues().granted(1, "number " + number));
         }
-        assertEquals(1, stage.rogues().granted(1, "number 1"));
+        assertEquals(1, cluster.rogues().granted(1, "number 1"));
     }
 
     @Test
     @Attack("L13")
     void junkForTheHostItselfIsRefusedByAllAlike() {
-        TestCluster stage = TestCluster.of(5, 4);
+        TestCluster cluster = TestCluster.of(5, 4);
         List<ByteString> sent = new ArrayList<>();
         List<ByteString> ofReplicas = new ArrayList<>();
         for (int length = 0; length < 40; length++) {
@@ -141,44 +141,44 @@ class ForgeryScenariosTest {
             ByteString payload = ByteString.copyFrom(junk);
             int number = length + 1;
             for (ByteString envelope : List.of(
-                    stage.rogues().ofReplica(2, number, HOST, payload),
-                    stage.rogues().ofReplica(3, number, 9_999, payload))) {
-                stage.at(1_000L * number, () -> stage.rogues().request(envelope));
+                    cluster.rogues().ofReplica(2, number, HOST, payload),
+                    cluster.rogues().ofReplica(3, number, 9_999, payload))) {
+                cluster.at(1_000L * number, () -> cluster.rogues().request(envelope));
                 ofReplicas.add(envelope);
             }
             for (ByteString envelope : List.of(
-                    stage.rogues().ofClient(2, number, HOST, payload),
-                    stage.rogues().ofClient(3, number, 9_999, payload))) {
-                stage.at(1_000L * number, () -> stage.rogues().request(envelope));
+                    cluster.rogues().ofClient(2, number, HOST, payload),
+                    cluster.rogues().ofClient(3, number, 9_999, payload))) {
+                cluster.at(1_000L * number, () -> cluster.rogues().request(envelope));
                 sent.add(envelope);
             }
         }
-        stage.survives();
-        assertTrue(sent.stream().allMatch(stage.behaviours()::wasOrdered), "all are ordered, as any client may ask");
+        cluster.survives();
+        assertTrue(sent.stream().allMatch(cluster.behaviours()::wasOrdered), "all are ordered, as any client may ask");
         assertTrue(
-                ofReplicas.stream().noneMatch(stage.behaviours()::wasOrdered),
+                ofReplicas.stream().noneMatch(cluster.behaviours()::wasOrdered),
                 "a replica's key signs its own commands only");
     }
 
     @Test
     @Attack("L12")
     void aClientThatSpeaksLikeAReplicaIsNotHeard() {
-        TestCluster stage = TestCluster.of(6, 4);
-        stage.at(5_000, () -> {
-            stage.rogues().saysAsAReplica(0, new Message.Status(0, 7, true, 7, 7_000, 7_000));
+        TestCluster cluster = TestCluster.of(6, 4);
+        cluster.at(5_000, () -> {
+            cluster.rogues().saysAsAReplica(0, new Message.Status(0, 7, true, 7, 7_000, 7_000));
             for (int replicaId = 0; replicaId < 4; replicaId++) {
-                stage.rogues().saysAsAReplica(1, stop(stage, replicaId, 1));
+                cluster.rogues().saysAsAReplica(1, stop(cluster, replicaId, 1));
             }
         });
-        stage.survives();
-        assertEquals(0, stage.regency(1), stage.toString());
+        cluster.survives();
+        assertEquals(0, cluster.regency(1), cluster.toString());
         TestCluster heard = TestCluster.of(6, 4);
         heard.at(5_000, () -> List.of(2, 3).forEach(replicaId -> heard.say(replicaId, stop(heard, replicaId, 1))));
         assertEquals(1, heard.runUntil(20_000).regency(1), "from replicas f+1 of the same are enough");
     }
 
-    private static Message stop(TestCluster stage, int replicaId, long regency) {
-        return new Message.Stop(stage.signed(replicaId, SignedKind.STOP, stage.slot(regency, 0), Digest.ZERO));
+    private static Message stop(TestCluster cluster, int replicaId, long regency) {
+        return new Message.Stop(cluster.signed(replicaId, SignedKind.STOP, cluster.slot(regency, 0), Digest.ZERO));
     }
 
     @Test
@@ -201,10 +201,10 @@ class ForgeryScenariosTest {
         }
     }
 
-    private static void servesAfterwards(TestCluster stage) {
-        stage.at(LATER_MICROS, () -> stage.rogues().request(stage.rogues().envelope(0, 1, "afterwards")));
-        stage.survives();
-        assertEquals(1, stage.rogues().granted("afterwards"), stage::toString);
+    private static void servesAfterwards(TestCluster cluster) {
+        cluster.at(LATER_MICROS, () -> cluster.rogues().request(cluster.rogues().envelope(0, 1, "afterwards")));
+        cluster.survives();
+        assertEquals(1, cluster.rogues().granted("afterwards"), cluster::toString);
     }
 
     private static boolean isSenselessProposal(Message message) {
@@ -219,42 +219,42 @@ class ForgeryScenariosTest {
     @Test
     @Attack({"E2", "L1"})
     void aLeaderThatSignsAMalformedProposalLosesItsRegencyAndNothingElse() {
-        TestCluster stage = TestCluster.of(9, 4);
-        leavesALeaderThatProposes(Batch.of(List.of(ByteString.copyFromUtf8("no envelope"))), stage);
-        assertEquals(Set.of(), stage.accused(), "bytes that are no envelope name no client");
+        TestCluster cluster = TestCluster.of(9, 4);
+        leavesALeaderThatProposes(Batch.of(List.of(ByteString.copyFromUtf8("no envelope"))), cluster);
+        assertEquals(Set.of(), cluster.accused(), "bytes that are no envelope name no client");
     }
 
     @Test
     @Attack("L24")
     void stopsForRegenciesFarAwayMoveNobody() {
-        TestCluster stage = TestCluster.of(7, 4);
+        TestCluster cluster = TestCluster.of(7, 4);
         for (long regency : new long[] {1, 2, 1_000, Long.MAX_VALUE - 1, Long.MAX_VALUE}) {
-            stage.at(5_000, () -> stage.say(3, stop(stage, 3, regency)));
+            cluster.at(5_000, () -> cluster.say(3, stop(cluster, 3, regency)));
         }
-        stage.survives();
-        assertEquals(15, stage.behaviours().count(3, Message.Stop.class::isInstance), "five to each of three");
-        assertEquals(0, stage.regency(1), stage.toString());
+        cluster.survives();
+        assertEquals(15, cluster.behaviours().count(3, Message.Stop.class::isInstance), "five to each of three");
+        assertEquals(0, cluster.regency(1), cluster.toString());
     }
 
     @Test
     @Attack("L2")
     void aBatchThatHoldsAnEnvelopeTwiceCostsItsLeaderTheRegency() {
-        TestCluster stage = TestCluster.of(8, 4);
-        ByteString envelope = stage.rogues().envelope(0, 1, "twice");
-        leavesALeaderThatProposes(Batch.of(List.of(envelope, envelope)), stage);
+        TestCluster cluster = TestCluster.of(8, 4);
+        ByteString envelope = cluster.rogues().envelope(0, 1, "twice");
+        leavesALeaderThatProposes(Batch.of(List.of(envelope, envelope)), cluster);
     }
 
-    private static void leavesALeaderThatProposes(Batch batch, TestCluster stage) {
-        stage.behaviours(0, Behaviour.SILENT); // but for this
-        stage.at(
+    private static void leavesALeaderThatProposes(Batch batch, TestCluster cluster) {
+        cluster.behaviours(0, Behaviour.SILENT); // but for this
+        cluster.at(
                 1_000,
-                () -> stage.say(
+                () -> cluster.say(
                         0,
                         new Message.Propose(
-                                stage.signed(0, SignedKind.PROPOSE, stage.slot(0, 1), batch.digest()), batch)));
-        stage.runUntil(20_000);
-        assertEquals(1, stage.regency(1), () -> "they need not wait for their timers: " + stage);
-        stage.runOn().settle().holds();
+                                cluster.signed(0, SignedKind.PROPOSE, cluster.slot(0, 1), batch.digest()), batch)));
+        cluster.runUntil(20_000);
+        assertEquals(1, cluster.regency(1), () -> "they need not wait for their timers: " + cluster);
+        cluster.runOn().settle().holds();
     }
 
     @Test
@@ -285,11 +285,11 @@ class ForgeryScenariosTest {
     @Attack("S10")
     void aClientBelievesNoFaultyReplicaHoweverManyAnswersItSends() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 7)
+            TestCluster cluster = TestCluster.of(seed, 7)
                     .behaviours(2, Behaviour.FALSE_REPLIES)
                     .behaviours(5, Behaviour.FALSE_REPLIES)
                     .survives();
-            assertEquals(Set.of(2, 5), stage.behaviours().blamed(), "clients have heard both");
+            assertEquals(Set.of(2, 5), cluster.behaviours().blamed(), "clients have heard both");
         }
     }
 }

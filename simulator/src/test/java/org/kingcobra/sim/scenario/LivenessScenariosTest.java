@@ -28,10 +28,11 @@ class LivenessScenariosTest {
     void aLeaderThatIsOfNoUseIsReplacedSoon(Behaviour behaviour) {
         int replaced = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4).behaviours(0, behaviour).run();
-            assertTrue(stage.nowMicros() < SOON_MICROS, "it took " + stage.nowMicros() + " us: " + stage);
-            stage.settle().holds().misbehaved(behaviour);
-            replaced += stage.leader(1) != 0 ? 1 : 0;
+            TestCluster cluster =
+                    TestCluster.of(seed, 4).behaviours(0, behaviour).run();
+            assertTrue(cluster.nowMicros() < SOON_MICROS, "it took " + cluster.nowMicros() + " us: " + cluster);
+            cluster.settle().holds().misbehaved(behaviour);
+            replaced += cluster.leader(1) != 0 ? 1 : 0;
         }
         assertTrue(replaced > 0, "one that deceives too few peers is of use"); // and leads still
     }
@@ -40,11 +41,11 @@ class LivenessScenariosTest {
     @Attack("L2")
     void aRowOfUselessLeadersIsReplaced() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 7)
+            TestCluster cluster = TestCluster.of(seed, 7)
                     .behaviours(0, Behaviour.SILENT_LEADER)
                     .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.CENSOR)
                     .survives();
-            assertTrue(stage.regency(2) >= 2, () -> "one of them leads still: " + stage);
+            assertTrue(cluster.regency(2) >= 2, () -> "one of them leads still: " + cluster);
         }
     }
 
@@ -70,16 +71,16 @@ class LivenessScenariosTest {
                 .withBatchesUpTo(16, 1 << 20)
                 .withPendingEnvelopesMax(32)
                 .withTimersMicros(200_000, 50_000, 500_000);
-        TestCluster stage = new TestCluster(1, TestCluster.Size.of(4), small);
+        TestCluster cluster = new TestCluster(1, TestCluster.Size.of(4), small);
         AtomicInteger mostPending = new AtomicInteger();
         for (int number = 1; number <= 400; number++) {
             long operation = number;
-            stage.at(20L * number, () -> {
-                stage.rogues().request(0, stage.rogues().envelope(3, operation, "flood " + operation));
-                mostPending.accumulateAndGet(stage.pending(0), Math::max);
+            cluster.at(20L * number, () -> {
+                cluster.rogues().request(0, cluster.rogues().envelope(3, operation, "flood " + operation));
+                mostPending.accumulateAndGet(cluster.pending(0), Math::max);
             });
         }
-        stage.survives();
+        cluster.survives();
         assertEquals(small.pendingEnvelopesMax(), mostPending.get(), "the pool was never full");
     }
 
@@ -87,46 +88,47 @@ class LivenessScenariosTest {
     @Attack("L9")
     void aCopyOfAnOperationThatComesAfterItsExecutionMovesNoLeader() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4);
+            TestCluster cluster = TestCluster.of(seed, 4);
             for (int number = 1; number <= 10; number++) {
                 long operation = number;
                 long at = 5_000L * number;
-                stage.at(
+                cluster.at(
                         at,
-                        () -> stage.rogues().request(stage.rogues().envelope(3, operation, "operation " + operation)));
-                stage.at(
+                        () -> cluster.rogues()
+                                .request(cluster.rogues().envelope(3, operation, "operation " + operation)));
+                cluster.at(
                         at + 30_000,
-                        () -> stage.rogues()
-                                .request(2, stage.rogues().envelope(3, operation, "operation " + operation)));
+                        () -> cluster.rogues()
+                                .request(2, cluster.rogues().envelope(3, operation, "operation " + operation)));
             }
-            stage.survives();
-            assertEquals(1, stage.rogues().granted(1, "operation 10"));
-            assertFalse(stage.hasStopped(2), stage.toString());
+            cluster.survives();
+            assertEquals(1, cluster.rogues().granted(1, "operation 10"));
+            assertFalse(cluster.hasStopped(2), cluster.toString());
         }
     }
 
     @Test
     @Attack("L5")
     void aCrashOfTheLeaderWithNothingPendingIsNoticedByTheNextOperation() {
-        TestCluster stage = TestCluster.of(1, 4).run();
-        stage.settle();
-        stage.crash(0, stage.nowMicros() + 1);
-        stage.at(
-                stage.nowMicros() + 60_000_000,
-                () -> stage.rogues().request(stage.rogues().envelope(3, 1, "late")));
-        stage.settleFor(120_000_000).holds();
-        assertEquals(1, stage.rogues().granted(1, "late"));
+        TestCluster cluster = TestCluster.of(1, 4).run();
+        cluster.settle();
+        cluster.crash(0, cluster.nowMicros() + 1);
+        cluster.at(
+                cluster.nowMicros() + 60_000_000,
+                () -> cluster.rogues().request(cluster.rogues().envelope(3, 1, "late")));
+        cluster.settleFor(120_000_000).holds();
+        assertEquals(1, cluster.rogues().granted(1, "late"));
     }
 
     @Test
     @Attack("L9")
-    void whoCameBackByAStateDoesNotWaitForWhatThatHoldsAlready() {
+    void aRestoredReplicaDoesNotWaitForOperationsThatItsStateHolds() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = new TestCluster(seed, new TestCluster.Size(4, 4, 24));
-            stage.reach(20_000, 2_000_000, (from, to) -> from >= 4 || to >= 4 || (from != 3 && to != 3));
-            stage.run().settleAt(2_000_000).holds();
-            assertTrue(stage.restored(3) > 0, () -> "it was given no state: " + stage);
-            assertEquals(0, stage.pending(3), stage.toString());
+            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 24));
+            cluster.reach(20_000, 2_000_000, (from, to) -> from >= 4 || to >= 4 || (from != 3 && to != 3));
+            cluster.run().settleAt(2_000_000).holds();
+            assertTrue(cluster.restored(3) > 0, () -> "it was given no state: " + cluster);
+            assertEquals(0, cluster.pending(3), cluster.toString());
         }
     }
 
@@ -146,7 +148,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L5")
-    void clocksThatJumpRunWrongOrLieMoveAgreedTimeNoFurtherThanACorrectOneShows() {
+    void faultyClocksMoveAgreedTimeNoFurtherThanACorrectOneShows() {
         String replay = "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.3.20000:2000000:within.clock20000:"
                 + "byz,1,0-ever,FALSE_TIME+skew,0,100000-900000,400000,700000+skew,2,300000-1500000,-400000,0"
                 + "+pause,3,500000-1200000+links,0-ever,100,1000,10000,0,0";
@@ -162,11 +164,11 @@ class LivenessScenariosTest {
     @Attack("L5")
     void readingsOfClocksThatAreCenturiesOffConvinceNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4)
+            TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviours(2, Behaviour.FALSE_TIME)
                     .survives()
                     .misbehaved(Behaviour.FALSE_TIME);
-            assertEquals(0, stage.latestTimeMicros(), "agreed time before f+1 replicas have told theirs");
+            assertEquals(0, cluster.latestTimeMicros(), "agreed time before f+1 replicas have told theirs");
         }
     }
 }

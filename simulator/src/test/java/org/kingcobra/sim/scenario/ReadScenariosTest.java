@@ -13,7 +13,7 @@ import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 
-/** Attempts to let clients read what is not so any more, or never was. */
+/** Attempts to make clients read stale or invented values. */
 class ReadScenariosTest {
     /** Replica 1 misbehaves; replica 3 hears no other replica for a while, and answers clients all the same. */
     private static final String FAULTY_AND_LAGGING =
@@ -37,7 +37,7 @@ class ReadScenariosTest {
 
     @Test
     @Attack("L18")
-    void whoReadsIsAnsweredInOrderWhereNoQuorumAnswersOutsideIt() {
+    void aReadIsOrderedIfNoQuorumAnswersItsFastForm() {
         String oneDeadOneCutOff = FAULTY_AND_LAGGING.replace("STALE", "SILENT").replace("oneway,", "part,");
         String parted = oneDeadOneCutOff.replace("0.1.2,3+", "0.1.2.4.5.6.7/3+");
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {

@@ -21,19 +21,19 @@ import org.kingcobra.sim.internal.group.TestCluster;
 class RecoveryScenariosTest {
     private static final int SEEDS = 4;
     private static final long MINUTES_MICROS = 300_000_000L;
-    /** Two states of this group and the records behind the older one are less. */
+    /** It is more than two states of this group and the records after the older one. */
     private static final long DISK_BYTES_MAX = 300_000;
 
     @Test
     @Attack({"E3", "L3"})
     void threeOfFourOrderWithoutTheFourthAndItJoinsLater() {
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            TestCluster stage = TestCluster.of(replicaId, 4)
+            TestCluster cluster = TestCluster.of(replicaId, 4)
                     .cutOff(replicaId, 0, MINUTES_MICROS)
                     .run();
-            assertTrue(stage.nowMicros() < MINUTES_MICROS, "they waited for an absent replica: " + stage);
-            assertEquals(0, stage.executed(replicaId), () -> "it was not absent: " + stage);
-            stage.settleAt(MINUTES_MICROS).holds();
+            assertTrue(cluster.nowMicros() < MINUTES_MICROS, "they waited for an absent replica: " + cluster);
+            assertEquals(0, cluster.executed(replicaId), () -> "it was not absent: " + cluster);
+            cluster.settleAt(MINUTES_MICROS).holds();
         }
     }
 
@@ -41,11 +41,11 @@ class RecoveryScenariosTest {
     @Attack("E7")
     void replicasThatStartOneAfterTheOtherInAnyOrderFindEachOther() {
         for (List<Integer> order : Collections2.orderedPermutations(List.of(0, 1, 2, 3))) {
-            TestCluster stage = TestCluster.of(order.hashCode(), 4);
+            TestCluster cluster = TestCluster.of(order.hashCode(), 4);
             for (int place = 1; place < order.size(); place++) {
-                stage.startsAt(order.get(place), 150_000L * place);
+                cluster.startsAt(order.get(place), 150_000L * place);
             }
-            stage.survives();
+            cluster.survives();
         }
     }
 
@@ -56,20 +56,20 @@ class RecoveryScenariosTest {
         boolean hasGivenAChunk = false;
         long decisions = 0;
         for (int seed = 0; seed < 16; seed++) {
-            int faulty = seed % 2; // donors are asked in turn: one that comes first is asked
-            TestCluster stage = TestCluster.of(seed, 4)
+            int faulty = seed % 2; // Peers are asked in turn, so the first one is asked.
+            TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviours(faulty, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
-            stage.run().settleAt(2_000_000).holds();
-            assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
+            cluster.run().settleAt(2_000_000).holds();
+            assertTrue(cluster.restored(3) > 0, "it was given no state: " + cluster);
             hasGivenAManifest |=
-                    stage.behaviours().isSuspected(3, faulty, "a manifest that is not the one of checkpoint");
-            hasGivenAChunk |= stage.behaviours().isSuspected(3, faulty, "which is not so");
-            decisions += stage.behaviours().count(faulty, Message.Decided.class::isInstance);
+                    cluster.behaviours().isSuspected(3, faulty, "a manifest that is not the one of checkpoint");
+            hasGivenAChunk |= cluster.behaviours().isSuspected(3, faulty, "which is not so");
+            decisions += cluster.behaviours().count(faulty, Message.Decided.class::isInstance);
         }
         assertTrue(hasGivenAManifest, "no manifest was false");
         assertTrue(hasGivenAChunk, "no chunk was false");
-        assertTrue(decisions > 0, "nobody was told what was decided");
+        assertTrue(decisions > 0, "no decision was sent");
     }
 
     @Test
@@ -77,13 +77,13 @@ class RecoveryScenariosTest {
     void aFalseStatusMisleadsNoNewcomer() {
         long behaviours = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4)
+            TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviours(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
-            stage.run().settleAt(2_000_000).holds();
-            assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
-            behaviours += stage.behaviours(Behaviour.FALSE_STATE);
-            assertTrue(stage.behaviours(Behaviour.STALE) > 0, "nobody has misreported where it stands");
+            cluster.run().settleAt(2_000_000).holds();
+            assertTrue(cluster.restored(3) > 0, "it was given no state: " + cluster);
+            behaviours += cluster.behaviours(Behaviour.FALSE_STATE);
+            assertTrue(cluster.behaviours(Behaviour.STALE) > 0, "nobody has misreported where it stands");
         }
         assertTrue(behaviours > 0, "nobody has misreported its checkpoint");
     }
@@ -96,10 +96,10 @@ class RecoveryScenariosTest {
     void aReplicaCatchesUpWithAGroupThatOutrunsItsLog() {
         List<Long> lags = LongStream.range(0, 6)
                 .mapToObj(seed -> {
-                    TestCluster stage =
+                    TestCluster cluster =
                             new TestCluster(seed, new TestCluster.Size(4, 4, 500)).cutOff(3, 2_000, 200_000);
-                    stage.inOrder().run();
-                    return stage.executed(0) - stage.executed(3);
+                    cluster.inOrder().run();
+                    return cluster.executed(0) - cluster.executed(3);
                 })
                 .toList();
         assertTrue(
@@ -115,22 +115,22 @@ class RecoveryScenariosTest {
     @Attack("E8")
     void aReplicaCatchesUpWhileTheOthersGoOn() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = new TestCluster(seed, new TestCluster.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
-            stage.runUntil(1_000_000);
-            assertTrue(stage.restored(3) > 0, () -> "it was not behind: " + stage);
-            assertTrue(stage.executed(3) > 200, "it stayed behind under load: " + stage);
-            stage.runOn().settle().holds();
+            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
+            cluster.runUntil(1_000_000);
+            assertTrue(cluster.restored(3) > 0, () -> "it was not behind: " + cluster);
+            assertTrue(cluster.executed(3) > 200, "it stayed behind under load: " + cluster);
+            cluster.runOn().settle().holds();
         }
     }
 
     @Test
     @Attack("L17")
     void aReplicaThatWasAwayForMinutesCatchesUp() {
-        TestCluster stage = new TestCluster(1, new TestCluster.Size(4, 4, 250))
+        TestCluster cluster = new TestCluster(1, new TestCluster.Size(4, 4, 250))
                 .cutOff(2, 10_000, MINUTES_MICROS)
                 .run();
-        assertTrue(stage.executed(2) < stage.stable(0), () -> "it was not away: " + stage);
-        stage.settleAt(MINUTES_MICROS).holds();
+        assertTrue(cluster.executed(2) < cluster.stable(0), () -> "it was not away: " + cluster);
+        cluster.settleAt(MINUTES_MICROS).holds();
     }
 
     @Test
@@ -139,9 +139,9 @@ class RecoveryScenariosTest {
         TreeSet<Long> regencies = new TreeSet<>();
         for (long at = 1_000; at < 20_000; at += 2_000) {
             for (long length : new long[] {3_000, 150_000, 250_000, 700_000}) {
-                TestCluster stage =
+                TestCluster cluster =
                         TestCluster.of(at, 4).cutOff(0, at, at + length).survives();
-                regencies.add(stage.regency(1));
+                regencies.add(cluster.regency(1));
             }
         }
         assertTrue(regencies.contains(0L), "nobody followed it");
@@ -153,11 +153,11 @@ class RecoveryScenariosTest {
     void aReplicaThatIsCutOffWhileTheLeaderChangesDoesNotStopTheGroup() {
         for (int away = 1; away < 4; away++) {
             for (long at = 150_000; at < 260_000; at += 10_000) {
-                TestCluster stage = TestCluster.of(at, 4)
+                TestCluster cluster = TestCluster.of(at, 4)
                         .behaviours(0, Behaviour.SILENT_LEADER)
                         .cutOff(away, at, at + 80_000)
                         .survives();
-                assertTrue(stage.regency(away) >= 1, () -> "the leader is the same: " + stage);
+                assertTrue(cluster.regency(away) >= 1, () -> "the leader is the same: " + cluster);
             }
         }
     }
@@ -166,10 +166,10 @@ class RecoveryScenariosTest {
     @Attack("L8")
     void aReplicaThatHearsTheVotesBeforeTheProposalFetchesTheBatch() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = new TestCluster(seed, new TestCluster.Size(4, 1, 5)) // no checkpoint is reached
+            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 1, 5)) // no checkpoint is reached
                     .keepsBack(0, 3, Message.Propose.class::isInstance)
                     .survives();
-            assertTrue(stage.hasFetchedABatch(3), "it was given none that it asked for: " + stage);
+            assertTrue(cluster.hasFetchedABatch(3), "it was given none that it asked for: " + cluster);
         }
     }
 
@@ -191,16 +191,16 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L16")
-    void theBatchThatANewLeaderMustProposeIsFetchedFromThoseWhoLockedOnIt() {
-        // Replica 1 hears nothing while the others lock; of these the leader is gone before it decides. Two WRITEs are
-        // left of
-        // three, so that only STOPDATAs show the lock to replica 1, which leads the next regency.
-        TestCluster stage = TestCluster.of(5, 4).cutOff(1, 0, 100_000);
-        CrashTrigger ambush = stage.ambush(0, CrashTrigger.Step.ACCEPT, 0);
-        stage.afterAmbush(ambush, Optional.empty()).survives();
-        assertTrue(ambush.isSprung());
-        assertTrue(stage.regency(1) >= 1);
-        assertTrue(stage.hasFetchedABatch(1), "it was given none that it asked for: " + stage);
+    void aNewLeaderFetchesALockedBatchFromTheReplicasThatLockedIt() {
+        // Replica 1 receives nothing while the others lock, and the leader crashes before it decides.
+        // Two of three WRITEs are left.
+        // So only STOPDATAs show the lock to replica 1, which leads the next regency.
+        TestCluster cluster = TestCluster.of(5, 4).cutOff(1, 0, 100_000);
+        CrashTrigger trigger = cluster.crashAt(0, CrashTrigger.Step.ACCEPT, 0);
+        cluster.afterCrash(trigger, Optional.empty()).survives();
+        assertTrue(trigger.hasFired());
+        assertTrue(cluster.regency(1) >= 1);
+        assertTrue(cluster.hasFetchedABatch(1), "it was given none that it asked for: " + cluster);
     }
 
     @Test
@@ -208,18 +208,18 @@ class RecoveryScenariosTest {
     void aStateOfTheRightDigestUnderAnotherSequenceIsNotRestored() {
         long misplaced = 0;
         for (int seed = 0; seed < 8; seed++) {
-            TestCluster stage = TestCluster.of(seed, 4)
+            TestCluster cluster = TestCluster.of(seed, 4)
                     .rough()
                     .behaviours(2, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
-            stage.run().settleAt(2_000_000).holds();
-            assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
-            misplaced += stage.behaviours()
+            cluster.run().settleAt(2_000_000).holds();
+            assertTrue(cluster.restored(3) > 0, "it was given no state: " + cluster);
+            misplaced += cluster.behaviours()
                     .countOfStates(
                             2,
                             message -> message instanceof TransferMessage.NewestCheckpoint newest
                                     && newest.certificate()
-                                            .filter(stage.states()::isMisplaced)
+                                            .filter(cluster.states()::isMisplaced)
                                             .isPresent());
         }
         assertTrue(misplaced > 0, "no state was offered under another sequence");
@@ -227,25 +227,27 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L22")
-    void theLogEndsBehindEachCheckpointHoweverLongItRuns() {
-        TestCluster stage = new TestCluster(1, new TestCluster.Size(4, 4, 250)).survives();
-        assertTrue(stage.executed(0) - stage.stable(0) < TestCluster.SETTINGS.checkpointInterval(), stage.toString());
-        assertTrue(stage.diskBytes(0) < DISK_BYTES_MAX, "its files hold " + stage.diskBytes(0) + " bytes");
+    void theLogIsCutAtEachCheckpointHoweverLongItRuns() {
+        TestCluster cluster = new TestCluster(1, new TestCluster.Size(4, 4, 250)).survives();
+        assertTrue(
+                cluster.executed(0) - cluster.stable(0) < TestCluster.SETTINGS.checkpointInterval(),
+                cluster.toString());
+        assertTrue(cluster.diskBytes(0) < DISK_BYTES_MAX, "its files hold " + cluster.diskBytes(0) + " bytes");
     }
 
     @Test
     @Attack("S6")
     void aStatusThatClaimsTheEndOfTimeChangesNothing() {
-        TestCluster stage = TestCluster.of(1, 4);
-        stage.at(
+        TestCluster cluster = TestCluster.of(1, 4);
+        cluster.at(
                 5_000,
-                () -> stage.say(
+                () -> cluster.say(
                         3,
                         new Message.Status(0, Long.MAX_VALUE, true, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)));
-        stage.at(6_000, () -> stage.say(3, new Message.Status(0, -1, true, -1, -1, -1)));
-        stage.survives();
-        assertEquals(3, stage.behaviours().count(3, RecoveryScenariosTest::isOfTheEndOfTime));
-        assertEquals(100, stage.executedOperations(0));
+        cluster.at(6_000, () -> cluster.say(3, new Message.Status(0, -1, true, -1, -1, -1)));
+        cluster.survives();
+        assertEquals(3, cluster.behaviours().count(3, RecoveryScenariosTest::isOfTheEndOfTime));
+        assertEquals(100, cluster.executedOperations(0));
     }
 
     private static boolean isOfTheEndOfTime(Message message) {

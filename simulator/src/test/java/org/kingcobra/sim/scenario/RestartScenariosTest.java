@@ -17,7 +17,7 @@ import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.group.TestCluster;
 
-/** Replicas, and whole groups, that start with what is on their disks. */
+/** Replicas, and whole groups, that restart from their disks. */
 class RestartScenariosTest {
     private static final int SEEDS = 4;
     private static final long LATER_MICROS = 2_000_000;
@@ -29,13 +29,13 @@ class RestartScenariosTest {
     void withoutAnyThirdTheOthersStartAndItComesWheneverItWants(int f) {
         int replicas = 3 * f + 1;
         for (int first = 0; first < replicas; first++) {
-            TestCluster stage = TestCluster.of(first, replicas);
+            TestCluster cluster = TestCluster.of(first, replicas);
             for (int replicaId = first; replicaId < first + f; replicaId++) {
-                stage.startsAt(replicaId % replicas, LATER_MICROS);
+                cluster.startsAt(replicaId % replicas, LATER_MICROS);
             }
-            stage.run();
-            assertTrue(stage.nowMicros() < LATER_MICROS, "they waited for absent replicas: " + stage);
-            stage.settleAt(LATER_MICROS).holds();
+            cluster.run();
+            assertTrue(cluster.nowMicros() < LATER_MICROS, "they waited for absent replicas: " + cluster);
+            cluster.settleAt(LATER_MICROS).holds();
         }
     }
 
@@ -47,9 +47,9 @@ class RestartScenariosTest {
     @Attack("E8")
     void oneReplicaAfterTheOtherComesBackWithWhatItsDiskKept(DiskOutcome found) {
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            TestCluster stage =
+            TestCluster cluster =
                     TestCluster.of(replicaId, 4).crash(replicaId, 10_000).restart(replicaId, 100_000, found);
-            stage.survives();
+            cluster.survives();
         }
     }
 
@@ -57,30 +57,30 @@ class RestartScenariosTest {
     @ValueSource(ints = {1, 2, 3})
     @Attack("E8")
     @Tag("full")
-    void aThirdThatLostItsDisksIsSeatedAnewAndVotesForNothingTwice(int f) {
+    void aThirdThatLostItsDisksRejoinsAndVotesForNothingTwice(int f) {
         for (long at = 1_000; at < 40_000; at += 6_000) {
-            TestCluster stage = TestCluster.of(at, 3 * f + 1);
+            TestCluster cluster = TestCluster.of(at, 3 * f + 1);
             for (int replicaId = 0; replicaId < f; replicaId++) {
-                stage.crash(replicaId, at + 500L * replicaId)
+                cluster.crash(replicaId, at + 500L * replicaId)
                         .restart(replicaId, at + 20_000, DiskOutcome.LOST_DIRECTORY);
             }
-            stage.survives();
-            assertTrue(stage.hasRejoined(0), () -> "still without a seat: " + stage);
+            cluster.survives();
+            assertTrue(cluster.hasRejoined(0), () -> "still without a seat: " + cluster);
         }
     }
 
     @Test
     @Attack({"E8", "E9"})
-    void whoLostItsDiskTakesNoFaultyReplicasStateAndHoldsNothingAgainstHonestDonors() {
+    void aReplicaThatLostItsDiskTakesNoFalseStateAndSuspectsNoHonestPeer() {
         long behaviours = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            // of seven: one that misbehaves, and one that has forgotten
-            TestCluster stage = TestCluster.of(seed, 7).behaviours(seed, Behaviour.FALSE_STATE);
-            stage.crash(6, 30_000)
+            // Of seven replicas one is Byzantine, and one is amnesiac.
+            TestCluster cluster = TestCluster.of(seed, 7).behaviours(seed, Behaviour.FALSE_STATE);
+            cluster.crash(6, 30_000)
                     .restart(6, 60_000, DiskOutcome.LOST_DIRECTORY)
                     .survives();
-            assertTrue(stage.hasRejoined(6), () -> "still without a seat: " + stage);
-            behaviours += stage.behaviours(Behaviour.FALSE_STATE);
+            assertTrue(cluster.hasRejoined(6), () -> "still without a seat: " + cluster);
+            behaviours += cluster.behaviours(Behaviour.FALSE_STATE);
         }
         assertTrue(behaviours > 0, "no faulty replica was asked for a state");
     }
@@ -89,15 +89,15 @@ class RestartScenariosTest {
     @Attack("L14")
     void theMembershipChangesAgainAndAgainUnderLoad() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = new TestCluster(seed, new TestCluster.Size(4, 4, 500)).runUntil(10_000);
+            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 500)).runUntil(10_000);
             for (int replicaId = 0; replicaId < 4; replicaId++) {
-                long at = stage.nowMicros();
-                stage.crash(replicaId, at + 1_000).restart(replicaId, at + 5_000, DiskOutcome.LOST_DIRECTORY);
-                stage.settleFor(6_000).runUntilRejoined(replicaId, LATER_MICROS);
+                long at = cluster.nowMicros();
+                cluster.crash(replicaId, at + 1_000).restart(replicaId, at + 5_000, DiskOutcome.LOST_DIRECTORY);
+                cluster.settleFor(6_000).runUntilRejoined(replicaId, LATER_MICROS);
             }
-            assertTrue(stage.executedOperations(0) < 2_000, "nobody asked any more");
-            stage.runOn().settle().holds();
-            assertTrue(stage.membership(0) >= 4, () -> "membership " + stage.membership(0));
+            assertTrue(cluster.executedOperations(0) < 2_000, "nobody asked any more");
+            cluster.runOn().settle().holds();
+            assertTrue(cluster.membership(0) >= 4, () -> "membership " + cluster.membership(0));
         }
     }
 
@@ -105,65 +105,66 @@ class RestartScenariosTest {
     @Attack("L14")
     void theMembershipChangesWhileItsLeaderCrashes() {
         for (long delay = 0; delay < 60_000; delay += 2_000) {
-            // of seven: one that has forgotten, and one that crashes for good while it is seated
-            TestCluster stage = TestCluster.of(delay, 7).crash(6, 5_000).restart(6, 10_000, DiskOutcome.LOST_DIRECTORY);
-            stage.crash(0, 10_000 + delay).survives();
-            assertTrue(stage.hasRejoined(6), () -> "still without a seat: " + stage);
+            // Of seven replicas one is amnesiac, and one crashes for good while the first rejoins.
+            TestCluster cluster =
+                    TestCluster.of(delay, 7).crash(6, 5_000).restart(6, 10_000, DiskOutcome.LOST_DIRECTORY);
+            cluster.crash(0, 10_000 + delay).survives();
+            assertTrue(cluster.hasRejoined(6), () -> "still without a seat: " + cluster);
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     @Tag("full")
-    void aWholeGroupThatIsKilledLosesNothingThatAClientWasTold(int f) {
+    void aWholeGroupThatIsKilledLosesNoAcknowledgedOperation(int f) {
         int replicas = 3 * f + 1;
         for (long at = 1_000; at < 30_000; at += 1_700L * f) {
-            TestCluster stage = TestCluster.of(at, replicas);
+            TestCluster cluster = TestCluster.of(at, replicas);
             for (int replicaId = 0; replicaId < replicas; replicaId++) {
                 DiskOutcome found = replicaId % 2 == 0 ? DiskOutcome.SYNCED_PREFIX : DiskOutcome.TORN;
-                stage.crash(replicaId, at).restart(replicaId, at + 50_000 + 7_000L * replicaId, found);
+                cluster.crash(replicaId, at).restart(replicaId, at + 50_000 + 7_000L * replicaId, found);
             }
-            stage.survives();
+            cluster.survives();
         }
     }
 
     @Test
-    void aWholeGroupThatIsKilledAgainAndAgainLosesNothingThatAClientWasTold() {
+    void aWholeGroupThatIsKilledAgainAndAgainLosesNoAcknowledgedOperation() {
         for (int seed = 0; seed < 2 * TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4).rough();
+            TestCluster cluster = TestCluster.of(seed, 4).rough();
             for (int kill = 0; kill < 5; kill++) {
                 for (int replicaId = 0; replicaId < 4; replicaId++) {
                     long at = 8_000 + kill * (250_000L + 30_000L * seed);
-                    stage.crash(replicaId, at).restart(replicaId, at + 10_000, DiskOutcome.TORN);
+                    cluster.crash(replicaId, at).restart(replicaId, at + 10_000, DiskOutcome.TORN);
                 }
             }
-            stage.survives();
+            cluster.survives();
         }
     }
 
     @Test
-    void whatAllWereToldOfIsThereAfterTheGroupWasKilledAtRest() {
-        TestCluster stage = TestCluster.of(1, 4).survives();
-        long executed = stage.executed(0);
+    void acknowledgedOperationsSurviveAKillOfTheIdleGroup() {
+        TestCluster cluster = TestCluster.of(1, 4).survives();
+        long executed = cluster.executed(0);
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            stage.crash(replicaId, stage.nowMicros() + 1)
-                    .restart(replicaId, stage.nowMicros() + 1_000, DiskOutcome.SYNCED_PREFIX);
+            cluster.crash(replicaId, cluster.nowMicros() + 1)
+                    .restart(replicaId, cluster.nowMicros() + 1_000, DiskOutcome.SYNCED_PREFIX);
         }
-        stage.settleFor(1_000_000).holds();
-        assertTrue(stage.executed(3) >= executed, () -> "less than before: " + stage);
+        cluster.settleFor(1_000_000).holds();
+        assertTrue(cluster.executed(3) >= executed, () -> "less than before: " + cluster);
     }
 
     @Test
     @Attack("L20")
     void damageToTheStateOfOneReplicaIsNoticedAndRepairedAndNobodyIsConvicted() {
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            TestCluster stage =
+            TestCluster cluster =
                     TestCluster.of(replicaId, 4).damage(replicaId, 5_000).survives();
             int other = (replicaId + 1) % 4;
-            assertTrue(stage.states().differences(replicaId, other) > 0, "the damage was none");
-            assertTrue(stage.restored(replicaId) > 0, () -> "it was not repaired: " + stage);
-            assertTrue(stage.states().areEqual(replicaId, other), () -> "it was repaired badly: " + stage);
-            assertEquals(Set.of(), stage.accused());
+            assertTrue(cluster.states().differences(replicaId, other) > 0, "the damage was none");
+            assertTrue(cluster.restored(replicaId) > 0, () -> "it was not repaired: " + cluster);
+            assertTrue(cluster.states().areEqual(replicaId, other), () -> "it was repaired badly: " + cluster);
+            assertEquals(Set.of(), cluster.accused());
         }
     }
 
@@ -173,11 +174,11 @@ class RestartScenariosTest {
     void aReplicaThatStandsStillForMinutesUnderLoadCatchesUp() {
         for (int replicaId = 0; replicaId < 4; replicaId++) {
             long minutes = 300_000_000L;
-            TestCluster stage =
+            TestCluster cluster =
                     new TestCluster(replicaId, new TestCluster.Size(4, 4, 250)).pause(replicaId, 10_000, minutes);
-            stage.run();
-            assertTrue(stage.nowMicros() < minutes, () -> "they waited for it: " + stage);
-            stage.settleAt(minutes).holds();
+            cluster.run();
+            assertTrue(cluster.nowMicros() < minutes, () -> "they waited for it: " + cluster);
+            cluster.settleAt(minutes).holds();
         }
     }
 
@@ -185,13 +186,13 @@ class RestartScenariosTest {
     @Attack("L5")
     void localClocksThatRunWrongByHalfMoveNoLeaderThatIsOfUse() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4);
+            TestCluster cluster = TestCluster.of(seed, 4);
             for (int replicaId = 0; replicaId < 4; replicaId++) {
-                stage.skew(replicaId, 0, replicaId % 2 == 0 ? 500_000 : -500_000, 3_600_000_000L * replicaId);
+                cluster.skew(replicaId, 0, replicaId % 2 == 0 ? 500_000 : -500_000, 3_600_000_000L * replicaId);
             }
-            stage.survives();
+            cluster.survives();
             for (int replicaId = 0; replicaId < 4; replicaId++) {
-                assertFalse(stage.hasStopped(replicaId), stage.toString());
+                assertFalse(cluster.hasStopped(replicaId), cluster.toString());
             }
         }
     }
@@ -200,21 +201,21 @@ class RestartScenariosTest {
     @Attack("L5")
     void aClockThatJumpsAnHourUnderLoadMovesNoOthersLeader() {
         for (int follower = 1; follower < 4; follower++) {
-            TestCluster stage = TestCluster.of(follower, 4)
+            TestCluster cluster = TestCluster.of(follower, 4)
                     .skew(follower, 10_000, 0, 3_600_000_000L)
                     .survives();
-            assertFalse(stage.hasStopped(0), stage.toString());
+            assertFalse(cluster.hasStopped(0), cluster.toString());
         }
         TestCluster.of(0, 4).skew(0, 10_000, 0, 3_600_000_000L).survives(); // the leader gives way
     }
 
     @Test
     @Attack("L5")
-    void aLeaderThatCrashesIsReplacedWhateverLocalClocksShow() {
+    void aLeaderThatCrashesIsReplacedDespiteSkewedClocks() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster stage = TestCluster.of(seed, 4).crash(0, 10_000);
-            stage.skew(1, 0, 900_000, 0).skew(2, 5_000, -900_000, 7_000_000).skew(3, 15_000, 0, 86_400_000_000L);
-            stage.survives();
+            TestCluster cluster = TestCluster.of(seed, 4).crash(0, 10_000);
+            cluster.skew(1, 0, 900_000, 0).skew(2, 5_000, -900_000, 7_000_000).skew(3, 15_000, 0, 86_400_000_000L);
+            cluster.survives();
         }
     }
 

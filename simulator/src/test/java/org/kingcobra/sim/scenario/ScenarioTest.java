@@ -21,7 +21,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"within.ASYNC", "beyond.MEMORY", "within.clock250000", "within.ASYNC.clock1000.ED25519"})
-    void howReplicasAreRunIsPartOfTheText(String conditions) {
+    void theDeploymentIsPartOfTheText(String conditions) {
         String replay = REPLAY.replace("within", conditions);
         assertEquals(replay, Scenario.parse(replay).toString());
     }
@@ -40,7 +40,7 @@ class ScenarioTest {
                     ''              | expected a replay string of version v2
                     v1:4            | expected a replay string of version v2, got 'v1'
                     v2:4            | expected 9 parts""")
-    void whatIsNoReplayStringIsRefused(String text, String expected) {
+    void anInvalidReplayStringIsRefused(String text, String expected) {
         refused(text, expected);
     }
 
@@ -56,8 +56,8 @@ class ScenarioTest {
         ":4.25.5,:4.25.0,expected 1 to 1000 operations per envelope",
         "within,without,expected 'within' or 'beyond'",
         "within,within.SOMETIMES,'expected DURABLE, ASYNC, MEMORY, ED25519, EMPTY, FORMAT1, UPGRADE or clock and a number'",
-        "within,within.clock5,expected clocks to be told never",
-        "within,within.clockx,expected how often clocks are told",
+        "within,within.clock5,expected no clock readings",
+        "within,within.clockx,expected a period of clock readings",
         "crash,crush,expected one of crash",
     })
     void onePartThatIsWrongIsNamed(String part, String instead, String expected) {

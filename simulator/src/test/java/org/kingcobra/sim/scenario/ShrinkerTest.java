@@ -19,7 +19,7 @@ import org.kingcobra.sim.fault.TimeSpan;
 class ShrinkerTest {
     private static final int RUNS = 2_000;
 
-    /** Fails where some replica crashes and some Byzantine seat misbehaves, at any time. */
+    /** Fails if some replica crashes and some replica is Byzantine, at any time. */
     private static boolean fails(Scenario scenario) {
         return has(scenario, FaultKind.CRASH) && has(scenario, FaultKind.BYZANTINE);
     }
@@ -72,7 +72,7 @@ class ShrinkerTest {
     }
 
     @Test
-    void whatFailsAnywayFailsWithoutFaults() {
+    void aScenarioThatAlwaysFailsShrinksToNoFaults() {
         Scenario shrunk = Shrinker.shrink(Simulation.generate(1, 4), scenario -> true, RUNS);
         assertEquals(FaultPlan.EMPTY, shrunk.plan());
     }

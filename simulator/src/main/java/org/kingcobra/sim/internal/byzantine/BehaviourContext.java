@@ -16,12 +16,12 @@ import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 import org.kingcobra.sim.random.RandomStream;
 
-/** What the behaviours of one seat share: its place, and what it has seen. */
+/** The shared state of one replica's behaviours: its environment, and the messages that it has seen. */
 final class BehaviourContext {
     private static final int MESSAGES_KEPT = 256;
     private static final int BATCHES_KEPT = 64;
-    /** Seats that are drawn at once: as many bits as a bound has. */
-    private static final int SEATS_PER_DRAW = 30;
+    /** The number of replicas in one draw, which is limited by the bits of a bound. */
+    private static final int REPLICAS_PER_DRAW = 30;
 
     final Environment environment;
     final RandomStream random;
@@ -39,7 +39,8 @@ final class BehaviourContext {
     }
 
     int replicas() {
-        return 1 + Math.max(replicaId(), Collections.max(environment.membership().voters()));
+        return 1
+                + Math.max(replicaId(), Collections.max(environment.membership().voters()));
     }
 
     void see(Message message) {
@@ -84,7 +85,7 @@ final class BehaviourContext {
         return new Message.Propose(sign(SignedKind.PROPOSE, slot, batch.digest()), batch);
     }
 
-    /** Whether something that happens once in so many times happens now. */
+    /** Draws true with a chance of one in {@code times}. */
     boolean onceIn(int times) {
         return random.below(times) == 0;
     }
@@ -97,10 +98,10 @@ final class BehaviourContext {
     /** Some, and not all, of the other replicas. */
     ReplicaSet somePeers() {
         ReplicaSet some = ReplicaSet.NONE;
-        for (int first = 0; first < replicas(); first += SEATS_PER_DRAW) {
-            int seats = Math.min(SEATS_PER_DRAW, replicas() - first);
-            int drawn = 1 + random.below((1 << seats) - 1);
-            for (int i = 0; i < seats; i++) {
+        for (int first = 0; first < replicas(); first += REPLICAS_PER_DRAW) {
+            int count = Math.min(REPLICAS_PER_DRAW, replicas() - first);
+            int drawn = 1 + random.below((1 << count) - 1);
+            for (int i = 0; i < count; i++) {
                 some = (drawn >> i & 1) == 1 ? some.with(first + i) : some;
             }
         }
@@ -121,7 +122,7 @@ final class BehaviourContext {
         return List.of();
     }
 
-    /** The last few of what was seen. */
+    /** A ring of the most recently seen values. */
     static final class Recent<T> {
         private final List<T> kept = new ArrayList<>();
         private final int capacity;

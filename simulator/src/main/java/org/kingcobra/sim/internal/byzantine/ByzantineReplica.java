@@ -27,7 +27,7 @@ import org.kingcobra.sim.random.RandomStream;
  * A behaviour may also send messages of its own. Without behaviours the replica is honest.
  */
 public final class ByzantineReplica {
-    /** How often behaviours take the initiative while a leader would have to do something. */
+    /** How often in a leader timeout each behaviour may act on its own. */
     private static final int INITIATIVES_PER_TIMEOUT = 10;
 
     private static final int ENVELOPES_KEPT = 4_096;
@@ -43,7 +43,7 @@ public final class ByzantineReplica {
         this.context = new BehaviourContext(environment);
     }
 
-    /** Behaves like this from now on, whatever else it does already. */
+    /** Adds a behaviour to the present ones. */
     public void begin(Behaviour behaviour) {
         behaviours.put(behaviour, Misbehaviour.of(behaviour, context));
         if (!isAwake) {
@@ -52,7 +52,7 @@ public final class ByzantineReplica {
         }
     }
 
-    /** Does not behave like this any more. */
+    /** Removes a behaviour. */
     public void end(Behaviour behaviour) {
         behaviours.remove(behaviour);
     }
@@ -99,7 +99,7 @@ public final class ByzantineReplica {
         return said;
     }
 
-    /** The honest protocol wants to send this. */
+    /** Sends a message of the honest protocol, as the behaviours alter it. */
     public void send(int to, Message honest) {
         Message whole = withBatch(honest);
         if (whole instanceof Message.ProposeDigests && !behaviours.isEmpty()) {
@@ -130,14 +130,14 @@ public final class ByzantineReplica {
         }
     }
 
-    /** The honest protocol wants to send this about states. */
+    /** Sends a message of the honest state transfer, as the behaviours alter it. */
     public void send(int to, TransferMessage honest) {
         List<TransferMessage> said =
                 falsified(honest, (misbehaviour, message) -> misbehaviour.insteadOfTransfer(to, message));
         said.forEach(message -> environment.send(to, message));
     }
 
-    /** The honest service wants to answer this. */
+    /** Sends an honest reply, as the behaviours alter it. */
     public void answer(int client, SignedReply reply) {
         List<ByteString> said = falsified(
                 reply.getLeaf(),
@@ -148,7 +148,7 @@ public final class ByzantineReplica {
         said.forEach(leaf -> environment.answer(client, leaf, Optional.of(signed)));
     }
 
-    /** The honest replica wants to send a client this hint. */
+    /** Sends an honest leader hint, as the behaviours alter it. */
     public void hint(int client, LeaderHint honest) {
         falsified(
                         honest,
@@ -157,7 +157,7 @@ public final class ByzantineReplica {
                 .forEach(hint -> environment.hint(client, hint));
     }
 
-    /** The honest service wants to answer this to a fast read; what a faulty replica says instead, if anything. */
+    /** The response to a fast read that is sent instead of the honest one, if any. */
     public Optional<ReadResponse> answerRead(ByteString query, ReadResponse honest) {
         return falsified(
                         honest,
@@ -168,8 +168,8 @@ public final class ByzantineReplica {
     }
 
     /**
-     * This came from a peer. Whether the honest protocol may hear it as well: not what the seat itself has signed, which a behaviour
-     * may have falsified, and of which the protocol knows nothing.
+     * Shows a peer's message to the behaviours. Returns whether the honest protocol gets it too. It does not get this
+     * replica's own votes, which a behaviour may have falsified.
      */
     public boolean heard(int from, Message message) {
         if (message instanceof Message.Forward forward) {
@@ -181,12 +181,12 @@ public final class ByzantineReplica {
         return Votes.in(message).filter(context::isOwn).isEmpty();
     }
 
-    /** This came from a peer; the honest protocol hears it as well. */
+    /** Shows a peer's message of state transfer to the behaviours. The honest protocol gets it too. */
     public void heard(int from, TransferMessage message) {
         letEach(misbehaviour -> misbehaviour.heard(from, message));
     }
 
-    /** This came from a client. Returns whether the honest protocol gets it as well. */
+    /** Shows a client's envelope to the behaviours. Returns whether the honest protocol gets it too. */
     public boolean requested(int client, ByteString envelope) {
         context.envelopes.add(envelope);
         keep(envelope);
@@ -195,7 +195,7 @@ public final class ByzantineReplica {
         return behaviours.values().stream().allMatch(Misbehaviour::takesRequests);
     }
 
-    /** All that an attacker who has taken over a replica has got: its key, its links, time, and chance to choose by. */
+    /** The resources of an attacker who has taken over a replica: its key, its links, timers and random numbers. */
     public interface Environment {
         int replicaId();
 
@@ -206,36 +206,35 @@ public final class ByzantineReplica {
         /** The group whose envelopes are ordered. */
         Digest group();
 
-        /** The seat's own key; nobody here has another's. */
+        /** The replica's own key. The attacker has no other. */
         Identity identity();
 
-        /** The snapshot of what the replica has come to, if it runs. */
+        /** A snapshot of the replica's state; empty while it is down. */
         Optional<StateImage> state();
 
         RandomStream random();
 
-        /** What all who collude in the run share. */
+        /** The plan that all colluders of the run share. */
         CollusionPlan plan();
 
-        /** To another replica; a message that has no encoding is not sent. */
+        /** Sends a message to another replica, unless the message has no encoding. */
         void send(int to, Message message);
 
-        /** To another replica. */
         void send(int to, TransferMessage message);
 
-        /** To a client, by its node, as the answer of the batch that an honest reply is about, if there is one. */
+        /** Sends a client a leaf, signed for the batch of the honest reply if there is one. */
         void answer(int client, ByteString leaf, Optional<SignedReply> honest);
 
-        /** To a client, by its node. */
+        /** Sends a client a leader hint. */
         void hint(int client, LeaderHint hint);
 
-        /** An envelope to all other replicas, as clients send them. */
+        /** Sends an envelope to all other replicas, as a client does. */
         void request(ByteString envelope);
 
-        /** How many messages have left, whatever they said. */
+        /** The number of messages that were sent so far. */
         long said();
 
-        /** This behaviour took effect. */
+        /** Notes that a behaviour took effect. */
         void misbehaved(Behaviour behaviour);
 
         void after(long delayMicros, Runnable action);

@@ -19,8 +19,8 @@ import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * One of several who divide the others by one plan: their leader proposes two batches, all vote at once for each with
- * whom it was told to, and to nobody do they show what the other side holds.
+ * One of several replicas that split the correct ones by a shared plan. Their leader proposes two batches. Each
+ * colluder votes towards each replica for the batch that it was sent, and hides the other side's certificates.
  */
 final class Collusion implements Misbehaviour {
     private final BehaviourContext context;
@@ -42,8 +42,9 @@ final class Collusion implements Misbehaviour {
     @Override
     public List<Message> instead(int to, Message honest) {
         if (honest instanceof Message.Propose propose) {
-            return List.of(
-                    proposed(propose).<Message>map(split -> split.told(to)).orElse(honest));
+            return List.of(proposed(propose)
+                    .<Message>map(split -> split.proposalFor(to))
+                    .orElse(honest));
         }
         if (honest instanceof Message.VoteMessage cast && context.isOwn(cast.vote())) {
             Vote vote = cast.vote();
@@ -70,7 +71,10 @@ final class Collusion implements Misbehaviour {
         }
     }
 
-    /** What has become of it: its own is agreed on with the others, who vote for it before anybody else does. */
+    /**
+     * The split of a proposal. For the replica's own proposal a new split is made, and all colluders vote for it at
+     * once.
+     */
     private Optional<CollusionPlan.Split> proposed(Message.Propose propose) {
         Optional<CollusionPlan.Split> known = plan.at(propose.vote().slot());
         if (known.isPresent() || !context.isOwn(propose.vote())) {
@@ -97,7 +101,7 @@ final class Collusion implements Misbehaviour {
                 : BehaviourContext.nothing();
     }
 
-    /** While one knows something that nobody else does, another leader is asked for: often the next colluder. */
+    /** Asks for another leader, often the next colluder, while only one correct replica holds the lock or decision. */
     private void leave(Slot slot) {
         Slot next = new Slot(slot.membership(), slot.regency() + 1, 0);
         context.sendToAll(new Message.Stop(context.sign(SignedKind.STOP, next, Digest.ZERO)));
@@ -109,12 +113,15 @@ final class Collusion implements Misbehaviour {
                 .isPresent();
     }
 
-    /** A STOPDATA of this seat. */
+    /** Signs a STOPDATA of this replica. */
     SignedStopData signed(Slot slot, ByteString body) {
         return context.stopData(slot, body);
     }
 
-    /** What a colluder shows at the change of a leader: to nobody what the other side holds, and as new leader as little as it may. */
+    /**
+     * A colluder's part in a leader change. It hides the other side's certificates, and as the new leader shows as few
+     * as it may.
+     */
     static final class Concealment {
         private final BehaviourContext context;
         private final CollusionPlan plan;
@@ -131,7 +138,7 @@ final class Collusion implements Misbehaviour {
             heard.put(proof.vote().replica(), proof);
         }
 
-        /** In place of the honest SYNC, which it holds back until it has more STOPDATAs to choose from. */
+        /** Holds the honest SYNC back until there are more STOPDATAs to choose from. */
         List<Message> instead(Message.Sync honest) {
             if (!regency.equals(Optional.of(honest.slot()))) {
                 regency = Optional.of(honest.slot());
@@ -143,7 +150,7 @@ final class Collusion implements Misbehaviour {
             return sync.map(List::of).orElse(BehaviourContext.nothing());
         }
 
-        /** Colluders know of nothing, and of the others those are shown who know least. */
+        /** Chooses empty STOPDATAs for the colluders, and the shortest ones of the other replicas. */
         private void choose(Slot slot) {
             List<SignedStopData> proofs = new ArrayList<>(plan.colluders().stream()
                     .map(colluder -> colluder.signed(slot, ByteString.EMPTY))
@@ -162,7 +169,7 @@ final class Collusion implements Misbehaviour {
             }
         }
 
-        /** The seat's own, without the locks and decisions of the other side. */
+        /** The replica's own STOPDATA, without the locks and decisions of the other side. */
         SignedStopData shown(SignedStopData honest, int to) {
             try {
                 StopDataBodyProto.Builder body = StopDataBodyProto.parseFrom(honest.body()).toBuilder();
@@ -170,12 +177,12 @@ final class Collusion implements Misbehaviour {
                         .filter(certificate -> isFor(certificate, to))
                         .toList();
                 if (!body.getExecutedList().stream().allMatch(certificate -> isFor(certificate, to))) {
-                    body.clearExecuted(); // as if it had just come to its checkpoint
+                    body.clearExecuted(); // It pretends to be at its checkpoint.
                 }
                 body.clearUndecided().addAllUndecided(undecided);
                 return context.stopData(honest.vote().slot(), body.build().toByteString());
             } catch (InvalidProtocolBufferException e) {
-                return honest; // of another behaviour
+                return honest; // Another behaviour has damaged it.
             }
         }
 

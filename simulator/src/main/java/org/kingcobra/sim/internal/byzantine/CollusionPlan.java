@@ -17,15 +17,20 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 import org.kingcobra.sim.random.RandomStream;
 
-/** What the colluders of a run have agreed on: which of two batches each replica is told in a slot that one of them leads. */
+/**
+ * The shared plan of a run's colluders. For each slot that one of them leads, it says which of two batches each replica
+ * gets.
+ */
 public final class CollusionPlan {
     private static final int SLOTS_KEPT = 512;
     private static final long SOON_MICROS = 3_000;
 
     /**
-     * @param deceived who is told the second; all others, and the colluders themselves, the first
-     * @param writes who hears the colluders' WRITEs
-     * @param accepts who hears their ACCEPTs
+     * Two proposals for one slot.
+     *
+     * @param deceived the replicas that get the second; all others and the colluders get the first
+     * @param writes the replicas that get the colluders' WRITEs
+     * @param accepts the replicas that get their ACCEPTs
      */
     record Split(
             Message.Propose first, Message.Propose second, ReplicaSet deceived, ReplicaSet writes, ReplicaSet accepts) {
@@ -33,19 +38,19 @@ public final class CollusionPlan {
             return first.vote().slot();
         }
 
-        Message.Propose told(int peer) {
+        Message.Propose proposalFor(int peer) {
             return deceived.has(peer) ? second : first;
         }
 
         Digest digest(int peer) {
-            return told(peer).vote().digest();
+            return proposalFor(peer).vote().digest();
         }
 
         boolean hears(int peer, SignedKind kind) {
             return (kind == SignedKind.WRITE ? writes : accepts).has(peer);
         }
 
-        /** Whether one of the others is to know what nobody else does. */
+        /** Whether only one correct replica gets the colluders' ACCEPTs. */
         boolean isForOne() {
             return !accepts.equals(ReplicaSet.ALL);
         }
@@ -75,12 +80,12 @@ public final class CollusionPlan {
         return Optional.ofNullable(splits.get(slot));
     }
 
-    /** After about as long as a few messages take. */
+    /** Runs an action after about the time of a few messages. */
     void soon(BehaviourContext colluder, Runnable action) {
         colluder.environment.after(random.exponential(SOON_MICROS), action);
     }
 
-    /** Divides the correct replicas over what the leader is about to propose, if there is anything to divide them over. */
+    /** Splits the correct replicas between the honest proposal and another one; empty if there is no other. */
     Optional<Split> divide(BehaviourContext leader, Message.Propose honest) {
         List<Integer> correct = shuffledCorrect(leader.replicas());
         Batch other = other(leader, honest.batch());
@@ -89,17 +94,17 @@ public final class CollusionPlan {
         }
         int needed = leader.environment.membership().size().quorum() - colluders.size();
         int enough = Math.max(1, Math.min(needed, correct.size() - 1));
-        int told = random.below(4) > 0 ? enough : 1 + random.below(correct.size() - 1);
+        int firstSide = random.below(4) > 0 ? enough : 1 + random.below(correct.size() - 1);
         boolean isFirst = random.below(2) == 0;
-        List<Integer> toldSecond = isFirst ? correct.subList(told, correct.size()) : correct.subList(0, told);
-        boolean isWon = 2 * needed <= correct.size(); // both sides decide, and there is nothing to hide
+        List<Integer> getSecond = isFirst ? correct.subList(firstSide, correct.size()) : correct.subList(0, firstSide);
+        boolean isWon = 2 * needed <= correct.size(); // Both sides decide, so there is nothing to hide.
         int only = isWon ? 2 : random.below(4);
         ReplicaSet one = ReplicaSet.NONE.with(correct.get(0));
         Slot slot = honest.vote().slot();
         Split split = new Split(
                 honest,
                 leader.propose(slot, other),
-                set(toldSecond),
+                set(getSecond),
                 only == 0 ? one : ReplicaSet.ALL,
                 only <= 1 ? one : ReplicaSet.ALL);
         splits.put(slot, split);
@@ -119,15 +124,15 @@ public final class CollusionPlan {
         return correct;
     }
 
-    private static ReplicaSet set(List<Integer> seats) {
+    private static ReplicaSet set(List<Integer> replicaIds) {
         ReplicaSet set = ReplicaSet.NONE;
-        for (int replicaId : seats) {
+        for (int replicaId : replicaIds) {
             set = set.with(replicaId);
         }
         return set;
     }
 
-    /** Mostly as valid as the honest one. */
+    /** A different batch, which is mostly as valid as the honest one. */
     private Batch other(BehaviourContext leader, Batch honest) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
         if (envelopes.isEmpty()) {

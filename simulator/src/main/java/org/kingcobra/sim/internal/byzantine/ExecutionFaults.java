@@ -60,11 +60,11 @@ final class ExecutionFaults {
                 context.environment.answer(
                         client, Leaf.newBuilder().setReply(reply).build().toByteString(), Optional.empty());
             } catch (InvalidProtocolBufferException e) {
-                // a client that sends no envelope gets no answer from a faulty replica either
+                // An unreadable envelope gets no reply.
             }
         }
 
-        /** All who misbehave like this say the same, and each something else about how far it is. */
+        /** All replicas with this behaviour send the same false result, each with a drawn mark. */
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));

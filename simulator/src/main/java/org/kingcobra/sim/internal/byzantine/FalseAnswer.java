@@ -15,9 +15,9 @@ public final class FalseAnswer {
     private FalseAnswer() {}
 
     /**
-     * Says it of the batch that an honest answer is about, or of none.
+     * Signs a leaf for the batch of an honest reply, or for no batch.
      *
-     * @param replica its seat
+     * @param replica the signer's id
      */
     public static SignedReply of(
             Genesis genesis, int replica, Identity identity, ByteString leaf, Optional<SignedReply> honest) {

@@ -26,12 +26,12 @@ import org.kingcobra.bft.model.Limits;
 final class ForgedLinks implements Misbehaviour {
     private static final int ENDORSEMENTS_MAX = 64;
 
-    /** The seats in whose name the forger puts its own signature. */
+    /** The replicas in whose name the forger puts its own signature. */
     private enum Signers {
         NOBODY,
         ITSELF,
         ALL_VOTERS,
-        /** Itself, and seats that the group does not have. */
+        /** Itself, and replica ids that the group does not have. */
         STRANGERS
     }
 
@@ -94,13 +94,14 @@ final class ForgedLinks implements Misbehaviour {
         }
     }
 
-    /** On a command of the authority, or a peer's endorsement: get in before the own honest endorsement. */
+    /** After a command of the authority or a peer's endorsement, sends a false endorsement before the honest one. */
     @Override
     public void requested(int client, ByteString envelope) {
         if (endorsements < ENDORSEMENTS_MAX && isAboutAChange(envelope)) {
             endorsements++;
             lastOperation = Math.max(lastOperation + 1, Limits.freshOperation(executed));
-            ByteString command = CoreCommands.endorse(context.environment.identity().sign(chain().statement(invented())));
+            ByteString command =
+                    CoreCommands.endorse(context.environment.identity().sign(chain().statement(invented())));
             context.environment.request(new EnvelopeSigner(context.environment.group(), context.environment.identity())
                     .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command))));
         }

@@ -44,10 +44,10 @@ final class LeaderChangeFaults {
         }
     }
 
-    /** At the end of a regency: forgets its locks, shows old ones, claims to have executed less or more than it has. */
+    /** In a STOPDATA, omits its locks, shows old ones, or claims to have executed less or more than it has. */
     static final class FalseStopData implements Misbehaviour {
         private static final int KINDS = 9;
-        /** Of the certificate of a decision, on the wire. */
+        /** The kind of a decision's certificate, on the wire. */
         private static final int ACCEPT = 3;
 
         private final BehaviourContext context;
@@ -73,7 +73,7 @@ final class LeaderChangeFaults {
             Votes.in(message).ifPresent(oldLocks::heard);
         }
 
-        /** Another STOPDATA of this seat for the same regency, signed by it. */
+        /** Another STOPDATA of this replica for the same regency, with a valid signature. */
         SignedStopData falsified(SignedStopData honest) {
             try {
                 StopDataBodyProto body = StopDataBodyProto.parseFrom(honest.body());
@@ -104,14 +104,13 @@ final class LeaderChangeFaults {
             return body.build();
         }
 
-        /** Locks that a quorum has not signed: those that it has, of another value; else one that it makes up. */
+        /** Adds locks that no quorum has signed. It changes the value of its real locks, or invents one. */
         private void aboutOtherValues(StopDataBodyProto.Builder body, long membership) {
             if (body.getUndecidedCount() == 0) {
                 long sequence = body.getExecutedList().stream()
                         .mapToLong(decision -> decision.getSlot().getSequence())
                         .reduce(body.getStable().getSlot().getSequence(), Math::max);
-                context
-                        .batches
+                context.batches
                         .any(context.random)
                         .map(batch -> signedByItselfAlone(new Slot(membership, 0, sequence + 1), batch.digest()))
                         .ifPresent(lock -> body.addUndecided(MessageCodec.encode(lock)));
@@ -120,7 +119,7 @@ final class LeaderChangeFaults {
             }
         }
 
-        /** Its own signature in the place of everybody's. */
+        /** A certificate with its own signature under every replica's id. */
         private Certificate signedByItselfAlone(Slot slot, Digest digest) {
             Vote own = context.sign(SignedKind.WRITE, slot, digest);
             return Certificate.of(IntStream.range(0, context.replicas())
@@ -129,13 +128,12 @@ final class LeaderChangeFaults {
         }
 
         private void aboutAnotherValue(CertificateProto.Builder certificate) {
-            context
-                    .batches
+            context.batches
                     .any(context.random)
                     .ifPresent(batch -> certificate.setDigest(batch.digest().bytes()));
         }
 
-        /** What is locked counts as decided and executed. */
+        /** Claims that each locked value was decided and executed. */
         private static void claimMore(StopDataBodyProto.Builder body) {
             body.getUndecidedBuilderList().forEach(certificate -> certificate.setKind(ACCEPT));
             body.addAllExecuted(body.getUndecidedList()).clearUndecided();
@@ -143,15 +141,15 @@ final class LeaderChangeFaults {
     }
 
     /**
-     * A new leader that starts its regency with STOPDATAs of its choice, its own made up, other ones for each peer; and acts as if
-     * nothing bound it.
+     * A new leader that starts its regency with STOPDATAs of its choice. It invents its own, shows each peer different
+     * ones, and ignores their locks.
      */
     static final class FalseSync implements Misbehaviour {
-        /** Which STOPDATAs it shows throughout a regency, so that a replica that falls for it does so together with others. */
+        /** The STOPDATAs that it shows throughout a regency, so that several replicas can be deceived alike. */
         private enum Shown {
             OF_ITS_CHOICE,
             TOO_FEW,
-            ONE_IN_THE_PLACE_OF_ALL,
+            ONE_REPEATED,
             OF_ANOTHER_REGENCY
         }
 
@@ -241,7 +239,7 @@ final class LeaderChangeFaults {
                     proofs.remove(context.random.below(proofs.size()));
                     yield List.of(context.sync(slot, proofs));
                 }
-                case ONE_IN_THE_PLACE_OF_ALL -> {
+                case ONE_REPEATED -> {
                     SignedStopData knowsNothing = context.stopData(slot, ByteString.EMPTY);
                     yield List.of(context.sync(slot, Collections.nCopies(proofs.size(), knowsNothing)));
                 }
@@ -253,10 +251,7 @@ final class LeaderChangeFaults {
         }
     }
 
-    /**
-     * Where STOPDATAs bind a new leader: it proposes something else there all the same, votes for that, and the rest is up to its
-     * SYNC.
-     */
+    /** Proposes and votes for other values at the sequences where STOPDATAs bind a new leader. */
     static final class HiddenChoices {
         private static final int SEQUENCES_KEPT = 16;
         private static final int PROPOSALS_KEPT = 256;
@@ -281,14 +276,14 @@ final class LeaderChangeFaults {
                             .getSequence());
                 }
             } catch (InvalidProtocolBufferException e) {
-                return; // of another faulty replica
+                return; // Another faulty replica has sent it.
             }
             while (bound.size() > SEQUENCES_KEPT) {
                 bound.pollFirst();
             }
         }
 
-        /** The same to everybody. */
+        /** The proposals and votes for a regency, which are the same for all peers. */
         List<Message> insteadOf(Slot regency) {
             List<Message> said = new ArrayList<>();
             for (long sequence : bound) {
@@ -315,7 +310,7 @@ final class LeaderChangeFaults {
     }
 
     /**
-     * Of each sequence the first value that a quorum wrote, or would have with a faulty replica's help: what later regencies made of it may be
+     * For each sequence, the first value that a quorum wrote, counting this replica. A later regency may have chosen
      * another.
      */
     static final class OldLocks {
@@ -325,7 +320,7 @@ final class LeaderChangeFaults {
 
         private final BehaviourContext context;
         private final TreeMap<Long, Certificate> locks = new TreeMap<>();
-        /** Votes of others, by seat; looked up, never iterated. */
+        /** The WRITEs of other replicas, by sequence and value. The inner map is never iterated. */
         private final TreeMap<Long, Map<Value, TreeMap<Integer, Vote>>> writes = new TreeMap<>();
 
         OldLocks(BehaviourContext context) {
@@ -365,9 +360,9 @@ final class LeaderChangeFaults {
         }
 
         /**
-         * Makes a STOPDATA look as if nothing had been decided, or voted on again, since.
+         * Makes a STOPDATA show the old locks, as if nothing had been decided or written since.
          *
-         * @param end the first regency of whose locks none is shown
+         * @param end the first regency whose locks are not shown
          */
         void putInto(StopDataBodyProto.Builder body, long membership, long end) {
             body.clearExecuted().clearUndecided();

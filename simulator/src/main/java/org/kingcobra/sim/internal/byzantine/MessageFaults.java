@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Digest;
 final class MessageFaults {
     private MessageFaults() {}
 
-    /** Bytes without sense, messages whose fields have values that nobody expects, and statements about slots that there are not. */
+    /** Sends random bytes, messages with extreme values, and votes for slots that do not exist. */
     static final class Garbage implements Misbehaviour {
         private static final int BYTES_MAX = 200;
         private static final int CHANGES_MAX = 4;
@@ -35,8 +35,7 @@ final class MessageFaults {
         @Override
         public void takeInitiative() {
             noise().ifPresent(message -> context.environment.send(context.anyPeer(), message));
-            context
-                    .messages
+            context.messages
                     .any(context.random)
                     .flatMap(this::spoilt)
                     .ifPresent(message -> context.environment.send(context.anyPeer(), message));
@@ -78,7 +77,7 @@ final class MessageFaults {
         }
     }
 
-    /** Now and then one field of what it says is not what it should be, signed all the same; or an old message comes in its place. */
+    /** Sometimes changes one field of a message and signs it again, or sends an old message instead. */
     static final class Mutator implements Misbehaviour {
         private static final int HONEST_BETWEEN = 6;
 
@@ -102,7 +101,7 @@ final class MessageFaults {
                     .toList();
         }
 
-        /** With one field changed; nothing if that is no message any more. */
+        /** The message with one field changed; empty if the result cannot be decoded. */
         static Optional<Message> mutated(Mutation mutation, Message message) {
             try {
                 OrderMessage.Builder changed = OrderMessage.parseFrom(MessageCodec.encode(message)).toBuilder();
@@ -113,7 +112,7 @@ final class MessageFaults {
             }
         }
 
-        /** The seat's own statements are signed as they are now, and are about what comes with them. */
+        /** Signs the replica's own vote again, for the present contents of the message. */
         static Message signedAgain(Message message, BehaviourContext context) {
             Optional<Vote> own = Votes.in(message).filter(context::isOwn);
             return own.map(vote ->

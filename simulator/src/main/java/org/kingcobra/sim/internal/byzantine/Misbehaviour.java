@@ -31,7 +31,7 @@ import org.kingcobra.sim.internal.byzantine.VoteFaults.DoubleVote;
 import org.kingcobra.sim.internal.byzantine.VoteFaults.Impersonation;
 import org.kingcobra.sim.internal.byzantine.VoteFaults.OddSignatures;
 
-/** One way to misbehave. What it does not override is as the honest protocol would have it. */
+/** One way to misbehave. Each default method acts as the honest protocol does. */
 interface Misbehaviour {
     /** The catalogue: the implementation of each named behaviour. */
     static Misbehaviour of(Behaviour behaviour, BehaviourContext context) {
@@ -71,17 +71,17 @@ interface Misbehaviour {
         };
     }
 
-    /** What a peer is sent in place of a message. */
+    /** The messages that a peer gets instead of an honest one. */
     default List<Message> instead(int to, Message honest) {
         return List.of(honest);
     }
 
-    /** What a peer is sent in place of a message about states. */
+    /** The messages that a peer gets instead of an honest one of state transfer. */
     default List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
         return List.of(honest);
     }
 
-    /** What a client is answered, if anything. */
+    /** The leaf that a client gets, if any. */
     default Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
         return Optional.of(leaf);
     }
@@ -101,20 +101,20 @@ interface Misbehaviour {
         return true;
     }
 
-    /** What a client is answered outside the order, if anything. */
+    /** The response that a client gets to a fast read, if any. */
     default Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
         return Optional.of(honest);
     }
 
-    /** Something came from a peer. */
+    /** Is called for each ordering message from a peer. */
     default void heard(int from, Message message) {}
 
-    /** Something about states came from a peer. */
+    /** Is called for each message of state transfer from a peer. */
     default void heard(int from, TransferMessage message) {}
 
-    /** An envelope came from a client. */
+    /** Is called for each envelope from a client. */
     default void requested(int client, ByteString envelope) {}
 
-    /** A while has passed: what it does of itself. */
+    /** Is called periodically, so that the behaviour can send messages of its own. */
     default void takeInitiative() {}
 }

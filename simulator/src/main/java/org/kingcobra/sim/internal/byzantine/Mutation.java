@@ -9,8 +9,8 @@ import java.util.List;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * Changes one field of an encoded message: small steps, as most faults of real programs are (ByzzFuzz, OOPSLA 2023), or values that
- * nobody expects.
+ * Changes one field of an encoded message. It makes a small change, as most faults of real programs do (ByzzFuzz,
+ * OOPSLA 2023), or sets an extreme value.
  */
 final class Mutation {
     private static final List<Long> ODD = List.of(0L, 1L, -1L, 1L << 31, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 62);
@@ -23,12 +23,12 @@ final class Mutation {
         this.isSmall = isSmall;
     }
 
-    /** One number one more or less, one byte changed, one element twice or not at all. */
+    /** Changes a number by one, changes one byte, or duplicates or drops one element. */
     static Mutation small(RandomStream random) {
         return new Mutation(random, true);
     }
 
-    /** Numbers at the ends of their range, other bytes, many elements. */
+    /** Sets a number to an end of its range, replaces bytes, or changes the elements. */
     static Mutation odd(RandomStream random) {
         return new Mutation(random, false);
     }
@@ -45,7 +45,7 @@ final class Mutation {
         }
     }
 
-    /** What is not there stays away, but for numbers, which are there as 0. */
+    /** An absent field stays absent. A scalar without presence counts as present. */
     private static boolean mayBeChanged(Message.Builder message, FieldDescriptor field) {
         if (field.isRepeated()) {
             return message.getRepeatedFieldCount(field) > 0;

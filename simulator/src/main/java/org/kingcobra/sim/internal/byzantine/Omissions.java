@@ -13,7 +13,7 @@ import org.kingcobra.sim.internal.kernel.ReplicaSet;
 final class Omissions {
     private Omissions() {}
 
-    /** Does not talk to some of its peers. */
+    /** Sends nothing to some of its peers. */
     static final class Selection implements Misbehaviour {
         private final ReplicaSet victims;
 
@@ -32,7 +32,7 @@ final class Omissions {
         }
     }
 
-    /** Says nothing to anybody. */
+    /** Sends nothing to any node. */
     static final class Silence implements Misbehaviour {
         @Override
         public List<Message> instead(int to, Message honest) {

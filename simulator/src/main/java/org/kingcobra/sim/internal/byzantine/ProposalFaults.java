@@ -22,8 +22,8 @@ final class ProposalFaults {
     private ProposalFaults() {}
 
     /**
-     * A leader that has just so many vote for a value that with its own vote they are a quorum, and keeps that to itself: from the next
-     * leader, under whom the others come to something else, and not from the one after.
+     * A leader that collects just enough WRITEs for a lock, and hides the lock from the next leader. The others then
+     * vote for another value. It reveals the lock to the leader after that.
      */
     static final class Hoarding implements Misbehaviour {
         private static final int PROPOSALS_KEPT = 256;
@@ -63,7 +63,7 @@ final class ProposalFaults {
             return distance < context.environment.membership().size().quorum();
         }
 
-        /** Not what the next leader would propose as well. */
+        /** A batch that differs from the one that the next leader would propose. */
         private Batch proposal(Slot slot, Batch honest) {
             if (proposals.size() > PROPOSALS_KEPT) {
                 proposals.clear();
@@ -71,7 +71,7 @@ final class ProposalFaults {
             return proposals.computeIfAbsent(slot, any -> Substitution.varied(honest, context));
         }
 
-        /** Its votes where it leads, and those that would end what it has a say in. */
+        /** Whether the vote is withheld: each one in its own regency, and each ACCEPT against a hidden lock. */
         private boolean isKeptBack(Vote vote) {
             Slot slot = vote.slot();
             boolean leads =
@@ -87,14 +87,14 @@ final class ProposalFaults {
                 hoard.putInto(body, slot.membership(), slot.regency() - 1);
                 return context.stopData(slot, body.build().toByteString());
             } catch (InvalidProtocolBufferException e) {
-                return honest; // of another behaviour
+                return honest; // Another behaviour has damaged it.
             }
         }
     }
 
     /**
-     * A leader that tells all the same, and something else to a replica that tells where it stands: it may have been away, and have forgotten
-     * what it has said to the first.
+     * A leader that sends all peers the same proposal, and a different one to a peer that sends a STATUS. That peer may
+     * have restarted, and forgotten its vote for the first.
      */
     static final class Recantation implements Misbehaviour {
         private static final int PROPOSALS_KEPT = 32;
@@ -120,17 +120,17 @@ final class ProposalFaults {
         @Override
         public void heard(int from, Message message) {
             if (message instanceof Message.Status status) {
-                proposed.tailMap(status.executed(), false).values().forEach(first -> tellOtherwise(from, first));
+                proposed.tailMap(status.executed(), false).values().forEach(first -> proposeOther(from, first));
             }
         }
 
-        private void tellOtherwise(int to, Message.Propose first) {
+        private void proposeOther(int to, Message.Propose first) {
             Batch other = Substitution.varied(first.batch(), context);
             context.environment.send(to, context.propose(first.vote().slot(), other));
         }
     }
 
-    /** Says again what was said before, by whomever, and proposes again what was ordered before. */
+    /** Repeats earlier messages of any replica, and proposes envelopes that were ordered before. */
     static final class Replay implements Misbehaviour {
         private final BehaviourContext context;
         private final Substitution proposals;
@@ -148,14 +148,13 @@ final class ProposalFaults {
         @Override
         public void takeInitiative() {
             context.messages.any(context.random).ifPresent(old -> context.environment.send(context.anyPeer(), old));
-            context
-                    .envelopes
+            context.envelopes
                     .any(context.random)
                     .ifPresent(old -> context.environment.send(context.anyPeer(), new Message.Forward(old)));
         }
     }
 
-    /** Says what everybody says, and nothing that only a leader says. */
+    /** Votes like any replica, but sends no PROPOSE and no SYNC. */
     static final class SilentLeader implements Misbehaviour {
         @Override
         public List<Message> instead(int to, Message honest) {
@@ -204,7 +203,7 @@ final class ProposalFaults {
         }
     }
 
-    /** Batches under votes for another's digest, as if digests could be made to collide. */
+    /** Sends a batch under a vote for another batch's digest, as if digests could be made to collide. */
     static final class TwinProposals implements Misbehaviour {
         private final BehaviourContext context;
         private final ReplicaSet deceived;
@@ -246,7 +245,7 @@ final class ProposalFaults {
             int index = context.random.below(envelopes.size());
             byte[] bytes = envelopes.get(index).toByteArray();
             if (bytes.length > 0) {
-                bytes[bytes.length - 1] ^= 1; // a signature is the end of an envelope
+                bytes[bytes.length - 1] ^= 1; // The signature is the end of an envelope.
             }
             envelopes.set(index, ByteString.copyFrom(bytes));
             return Batch.of(envelopes);

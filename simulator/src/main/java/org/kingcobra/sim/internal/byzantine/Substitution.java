@@ -19,17 +19,22 @@ import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 
-/** A leader that proposes another batch than the honest one, to all or to some, and votes for it with whom it was told to. */
+/**
+ * A leader that proposes another batch than the honest one, to all peers or to some. Towards each peer it votes for the
+ * batch that the peer got.
+ */
 final class Substitution implements Misbehaviour {
     private static final int SLOTS_KEPT = 512;
 
     /**
-     * @param deceived who is told of it
-     * @param asked who was told of one or the other
+     * The substitute for one slot.
+     *
+     * @param deceived the replicas that get the substitute
+     * @param asked the replicas that have got either batch
      */
     private record Other(Batch batch, ReplicaSet deceived, ReplicaSet asked) {
         /** A replica that needs the proposal again has perhaps forgotten what it was. */
-        Other tell(int peer, boolean changes) {
+        Other sentTo(int peer, boolean changes) {
             return new Other(batch, changes && asked.has(peer) ? otherwise(peer) : deceived, asked.with(peer));
         }
 
@@ -49,22 +54,22 @@ final class Substitution implements Misbehaviour {
         this.equivocates = equivocates;
     }
 
-    /** Different batches to different replicas, and every vote for each at once. */
+    /** Sends different batches to different replicas, with all its votes for each at once. */
     static Substitution equivocating(BehaviourContext context) {
         return new Substitution(context, batch -> varied(batch, context), true);
     }
 
-    /** One envelope is not as its client signed it. */
+    /** Proposes one envelope that its client has not signed. */
     static Substitution forging(BehaviourContext context) {
         return new Substitution(context, batch -> withForgedEnvelope(batch, context), false);
     }
 
-    /** What was ordered before is proposed again, at times beside new envelopes. */
+    /** Proposes envelopes that were ordered before, at times beside new ones. */
     static Substitution replaying(BehaviourContext context) {
         return new Substitution(context, batch -> withOldEnvelopes(batch, context), false);
     }
 
-    /** Nothing of the first client that it saw is ever proposed. */
+    /** Never proposes an envelope of the first client that it saw. */
     static Substitution censoring(BehaviourContext context) {
         Censorship censorship = new Censorship();
         return new Substitution(context, censorship::censored, false);
@@ -77,9 +82,9 @@ final class Substitution implements Misbehaviour {
         }
         if (honest instanceof Message.VoteMessage cast && context.isOwn(cast.vote())) {
             Vote vote = cast.vote();
-            return List.of(told(to, vote.slot())
-                    .map(made -> context.cast(
-                            vote.kind(), vote.slot(), made.batch().digest()))
+            return List.of(substituteFor(to, vote.slot())
+                    .map(made ->
+                            context.cast(vote.kind(), vote.slot(), made.batch().digest()))
                     .orElse(honest));
         }
         return List.of(honest);
@@ -95,31 +100,30 @@ final class Substitution implements Misbehaviour {
                 others.remove(others.keySet().iterator().next());
             }
         }
-        others.computeIfPresent(slot, (any, made) -> made.tell(to, equivocates && context.onceIn(2)));
-        Batch told = told(to, slot).map(Other::batch).orElse(honest.batch());
-        Message proposal = context.propose(slot, told);
+        others.computeIfPresent(slot, (any, made) -> made.sentTo(to, equivocates && context.onceIn(2)));
+        Batch sent = substituteFor(to, slot).map(Other::batch).orElse(honest.batch());
+        Message proposal = context.propose(slot, sent);
         return equivocates
                 ? List.of(
                         proposal,
-                        context.cast(SignedKind.WRITE, slot, told.digest()),
-                        context.cast(SignedKind.ACCEPT, slot, told.digest()))
+                        context.cast(SignedKind.WRITE, slot, sent.digest()),
+                        context.cast(SignedKind.ACCEPT, slot, sent.digest()))
                 : List.of(proposal);
     }
 
-    private Optional<Other> told(int to, Slot slot) {
+    private Optional<Other> substituteFor(int to, Slot slot) {
         return Optional.ofNullable(others.get(slot))
                 .filter(made -> made.deceived().has(to));
     }
 
-    /** Another one that looks as good. */
+    /** A different batch that looks as valid. */
     static Batch varied(Batch honest, BehaviourContext context) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
         switch (context.random.below(4)) {
             case 0 -> envelopes.clear();
             case 1 -> Collections.reverse(envelopes);
             case 2 ->
-                context
-                        .envelopes
+                context.envelopes
                         .any(context.random)
                         .filter(old -> !envelopes.contains(old))
                         .ifPresent(envelopes::add);
@@ -142,15 +146,14 @@ final class Substitution implements Misbehaviour {
             return context.batches.any(context.random).orElse(honest);
         }
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
-        context
-                .envelopes
+        context.envelopes
                 .any(context.random)
                 .filter(old -> !envelopes.contains(old))
                 .ifPresent(envelopes::add);
         return Batch.of(envelopes);
     }
 
-    /** Whom it hates is the first that it saw. */
+    /** Removes the envelopes of the first client that it has seen. */
     private static final class Censorship {
         private Optional<ByteString> victim = Optional.empty();
 
@@ -182,7 +185,7 @@ final class Substitution implements Misbehaviour {
 
         private Forgery() {}
 
-        /** Like a genuine one, with another signature, another operation, another client, or the faulty replica's own signature. */
+        /** A genuine envelope with a changed signature, operation, number or client. */
         static ByteString of(ByteString genuine, BehaviourContext context) {
             try {
                 SignedEnvelope envelope = SignedEnvelope.parseFrom(genuine);

@@ -31,11 +31,11 @@ import org.kingcobra.sim.internal.kernel.ReplicaSet;
 final class TransferFaults {
     private TransferFaults() {}
 
-    /** To a lagging replica: states, decisions and batches that are not those of the certificates beside them. */
+    /** Sends a lagging replica states, decisions and batches that do not match their certificates. */
     static final class FalseState implements Misbehaviour {
-        /** Which checkpoint it says that it has. */
+        /** The checkpoint that it claims to have. */
         private enum Named {
-            /** As it is, so that others come to ask for its state. */
+            /** The true one, so that others ask for its state. */
             NEWEST,
             ANY_THAT_WAS,
             NONE_THAT_WAS
@@ -44,7 +44,7 @@ final class TransferFaults {
         private final BehaviourContext context;
         private final Mutation small;
         private final Recent<Certificate> checkpoints = new Recent<>(8);
-        /** A replica that asks again is to hear the same. */
+        /** A replica that asks again gets the same claim. */
         private final Named named;
 
         FalseState(BehaviourContext context) {
@@ -96,7 +96,7 @@ final class TransferFaults {
                     named == Named.NONE_THAT_WAS ? known.map(this::thatNeverWas) : known);
         }
 
-        /** Higher than any that there is, with the signatures that are at hand. */
+        /** A certificate for a future checkpoint, with the signatures of a real one. */
         private Certificate thatNeverWas(Certificate checkpoint) {
             Slot slot = checkpoint.slot();
             long sequence = slot.sequence()
@@ -132,7 +132,7 @@ final class TransferFaults {
             return ByteString.copyFrom(changed);
         }
 
-        /** Gives those who are behind the false hope of an old state. */
+        /** Sometimes answers a STATUS with an old checkpoint. */
         @Override
         public void heard(int from, Message message) {
             if (message instanceof Message.Status && context.onceIn(2)) {
@@ -168,15 +168,12 @@ final class TransferFaults {
         }
     }
 
-    /**
-     * To a replica that looks for a state: one that nobody has come to, whole and readable, of which everything is consistent but what a
-     * quorum has signed.
-     */
+    /** Serves an invented state. The state is complete and consistent, but no quorum has signed it. */
     static final class InventedState implements Misbehaviour {
         private static final int CHUNK_BYTES = 256;
         private static final int INVENTED_MAX = 8;
 
-        /** What stands in the certificate that is shown. */
+        /** The contents of the certificate that it shows. */
         private enum Shown {
             AS_SIGNED,
             OTHER_DIGEST,
@@ -198,7 +195,9 @@ final class TransferFaults {
                 Optional<Certificate> claimed = newest.certificate().flatMap(this::claim);
                 return List.of(new TransferMessage.NewestCheckpoint(claimed.or(newest::certificate)));
             }
-            boolean hasAnswered = about(honest).filter(invented::containsKey).isPresent(); // as soon as it was asked
+            boolean hasAnswered = about(honest)
+                    .filter(invented::containsKey)
+                    .isPresent(); // The request was answered when it arrived.
             return hasAnswered ? List.of() : List.of(honest);
         }
 
@@ -236,14 +235,14 @@ final class TransferFaults {
             context.environment.send(to, answer);
         }
 
-        /** The same to everybody who asks. */
+        /** The certificate of the invented state, which is the same for all peers. */
         private Optional<Certificate> claim(Certificate signed) {
-            long ahead =
-                    shown == Shown.HIGHER_SEQUENCE ? context.environment.settings().checkpointInterval() : 0;
+            long ahead = shown == Shown.HIGHER_SEQUENCE
+                    ? context.environment.settings().checkpointInterval()
+                    : 0;
             long sequence = signed.sequence() + ahead;
             if (!invented.containsKey(sequence)) {
-                context
-                        .environment
+                context.environment
                         .state()
                         .flatMap(state -> invent(state, signed, sequence))
                         .ifPresent(this::keep);
@@ -284,8 +283,8 @@ final class TransferFaults {
     }
 
     /**
-     * Says that it is where it was long ago, or where nobody has been yet, and asks for help that it does not need. So that others are
-     * as late as it pretends to be, it decides with some alone.
+     * Claims to be far behind or far ahead, and asks for help that it does not need. It withholds its ACCEPTs from some
+     * peers, so that they really lag.
      */
     static final class Staleness implements Misbehaviour {
         private static final long FAR = 1L << 40;
@@ -319,7 +318,7 @@ final class TransferFaults {
             return new Message.Status(honest.membership(), FAR, true, FAR, FAR, FAR);
         }
 
-        /** What was true when it was asked for the first time; and nobody has voted since, or it knows of nothing newer. */
+        /** Repeats the first response to this query, with its old mark or with a far higher executed sequence. */
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             ReadResponse old = reads.computeIfAbsent(query, unused -> honest);

@@ -6,17 +6,17 @@ import java.util.List;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * Two replicas with one key, and who can hear whom in a few rounds (Twins, OPODIS 2021): equivocation, double votes and amnesia, by
- * programs none of which misbehaves.
+ * A few rounds of partitions for two replicas with one key (Twins, OPODIS 2021). Correct code then produces
+ * equivocation, double votes and amnesia.
  *
- * @param replicaId whose key is used twice
- * @param rounds what happens one after the other, before everybody hears everybody
+ * @param replicaId the replica whose key is used twice
+ * @param rounds the partitions in order; after the last one all nodes reach each other
  */
 public record TwinScenario(int replicas, int replicaId, List<Round> rounds) {
     /**
-     * Who is together with whom, and how long.
+     * One partition and its duration.
      *
-     * @param sides the side on which each node is: the replicas by seat, then the second twin
+     * @param sides the side of each node: the replicas by id, then the second twin
      */
     public record Round(List<Integer> sides, long micros) {
         public Round {

@@ -15,7 +15,7 @@ import org.kingcobra.sim.internal.kernel.ReplicaSet;
 final class VoteFaults {
     private VoteFaults() {}
 
-    /** Votes for two values at once, in the one order or the other, and accepts whatever it writes. */
+    /** Votes for two values at once, in either order, and sends an ACCEPT with its WRITE. */
     static final class DoubleVote implements Misbehaviour {
         private final BehaviourContext context;
 
@@ -36,8 +36,7 @@ final class VoteFaults {
         }
 
         private Digest otherThan(Digest value) {
-            return context
-                    .batches
+            return context.batches
                     .any(context.random)
                     .map(Batch::digest)
                     .filter(seen -> !seen.equals(value))
@@ -45,7 +44,7 @@ final class VoteFaults {
         }
     }
 
-    /** Speaks for others: their true statements as statements of another kind, slot, value or replica, and its own under their names. */
+    /** Sends the votes of others with a changed kind, slot, value or signer, and its own votes under their ids. */
     static final class Impersonation implements Misbehaviour {
         private static final int SIGNATURE_BYTES = 64;
 
@@ -59,8 +58,8 @@ final class VoteFaults {
         public void heard(int from, Message message) {
             Votes.in(message)
                     .filter(vote -> context.onceIn(4))
-                    .ifPresent(
-                            vote -> context.environment.send(context.anyPeer(), Votes.replaced(message, misused(vote))));
+                    .ifPresent(vote ->
+                            context.environment.send(context.anyPeer(), Votes.replaced(message, misused(vote))));
         }
 
         /** Now and then it votes in the name of every replica, which would be a quorum if its link vouched for them. */
@@ -114,8 +113,8 @@ final class VoteFaults {
     }
 
     /**
-     * Votes that some peers receive with a valid signature and others with an invalid one. Whether a signature is valid is one rule for
-     * all (docs/PROTOCOL.md, rule 3); where its tests look for disagreement is {@code SignatureRuleTest} of bft-core.
+     * Sends some peers votes with an invalid signature. All replicas judge a signature by one rule (docs/PROTOCOL.md,
+     * rule 3), which {@code SignatureRuleTest} of bft-core tests.
      */
     static final class OddSignatures implements Misbehaviour {
         private final BehaviourContext context;

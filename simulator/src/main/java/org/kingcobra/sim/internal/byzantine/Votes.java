@@ -34,7 +34,7 @@ public final class Votes {
         return Optional.empty();
     }
 
-    /** The message around another statement; one without any stays what it is. */
+    /** The message with another vote in it. A message without a vote is returned unchanged. */
     static Message replaced(Message message, Vote vote) {
         if (message instanceof Message.Propose propose) {
             return new Message.Propose(vote, propose.batch());

@@ -37,40 +37,42 @@ import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 final class Accountability {
     private Accountability() {}
 
-    /** I10: nobody honest is ever accused, whatever it has forgotten, and what accuses somebody convinces strangers. */
+    /** I10: no honest replica is accused, even an amnesiac one, and all evidence convinces an outsider. */
     static final class Accuracy implements Check {
         private final SignedEnvelopes asked;
-        private final RunContext facts;
+        private final RunContext context;
         private final Violations findings;
 
-        Accuracy(SignedEnvelopes asked, RunContext facts, Violations findings) {
+        Accuracy(SignedEnvelopes asked, RunContext context, Violations findings) {
             this.asked = asked;
-            this.facts = facts;
+            this.context = context;
             this.findings = findings;
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof Reported reported) {
-onReported(reported);
-} else if (event instanceof Blamed blamed) {
-onBlamed(blamed);
-} else if (event instanceof Suspected suspected) {
-onSuspected(suspected);
-}
-}
+        public void on(SimEvent event) {
+            if (event instanceof Reported reported) {
+                onReported(reported);
+            } else if (event instanceof Blamed blamed) {
+                onBlamed(blamed);
+            } else if (event instanceof Suspected suspected) {
+                onSuspected(suspected);
+            }
+        }
 
-private void onReported(Reported event) {
-long atMicros = event.atMicros();
-int replicaId = event.replicaId();
-Evidence evidence = event.evidence();
-            if (facts.isAccountable(evidence.accused())) {
+        private void onReported(Reported event) {
+            long atMicros = event.atMicros();
+            int replicaId = event.replicaId();
+            Evidence evidence = event.evidence();
+            if (context.isAccountable(evidence.accused())) {
                 add(atMicros, replicaId, evidence, "there is evidence against an honest one");
             }
-            if (facts.isCorrect(replicaId) && !facts.proves().test(evidence)) {
+            if (context.isCorrect(replicaId) && !context.proves().test(evidence)) {
                 add(atMicros, replicaId, evidence, "the evidence proves nothing");
             }
-            if (facts.isCorrect(replicaId) && evidence instanceof Evidence.ForgedEnvelope forged && isSigned(forged)) {
+            if (context.isCorrect(replicaId)
+                    && evidence instanceof Evidence.ForgedEnvelope forged
+                    && isSigned(forged)) {
                 add(atMicros, replicaId, evidence, "the envelope that it proposed was signed by its client");
             }
         }
@@ -82,10 +84,10 @@ Evidence evidence = event.evidence();
                     && asked.find(forged.batch().envelopes().get(index)).isPresent();
         }
 
-        /** A service that is not deterministic makes honest replicas contradict each other: that is I1's to tell. */
+        /** A nondeterministic service makes honest replicas contradict each other. I1 reports that. */
         private void onBlamed(Blamed event) {
-ReplicaFault fault = event.fault();
-            if (fault.isProof() && facts.isAccountable(fault.replica()) && !findings.has("I1")) {
+            ReplicaFault fault = event.fault();
+            if (fault.isProof() && context.isAccountable(fault.replica()) && !findings.has("I1")) {
                 findings.add(new Violation(
                         "I10",
                         event.atMicros(),
@@ -95,15 +97,16 @@ ReplicaFault fault = event.fault();
             }
         }
 
-        /** No proof, and wrong all the same. */
+        /** A suspicion is no proof, but it must not hit an honest replica either. */
         private void onSuspected(Suspected event) {
-            if (facts.isAccountable(event.suspect())) {
+            if (context.isAccountable(event.suspect())) {
                 findings.add(new Violation(
                         "I10",
                         event.atMicros(),
                         event.replicaId(),
                         0,
-                        "replica " + event.replicaId() + " suspects replica " + event.suspect() + ", which is honest: " + event.reason()));
+                        "replica " + event.replicaId() + " suspects replica " + event.suspect() + ", which is honest: "
+                                + event.reason()));
             }
         }
 
@@ -118,22 +121,22 @@ ReplicaFault fault = event.fault();
     }
 
     /**
-     * I11: a replica that signs to a client that a batch came to something else than f+1 replicas have signed to it is blamed by the client, once
-     * that believes an answer. A replica that tells as many different things as a client keeps may go on unblamed.
+     * I11: a replica signs a result that contradicts the one that f+1 replicas have signed. The client must blame it
+     * once it has accepted a reply. A replica is exempt if it has sent as many different replies as a client keeps.
      */
     static final class Blame implements Check {
         private record Question(int node, OperationId first) {}
 
-        private record Place(ByteString chainHead, ByteString root) {}
+        private record Outcome(ByteString chainHead, ByteString root) {}
 
-        private record Said(int replica, SignedReply reply) {}
+        private record Claim(int replica, SignedReply reply) {}
 
-        /** What a client was told in answer to one question. */
+        /** The replies that a client has received for one envelope. */
         private static final class Answers {
             /** The different replies of each replica. */
             private final ListMultimap<Integer, SignedReply> different = ArrayListMultimap.create(); // never iterated
-            /** By sequence, who says what of it. */
-            private final TreeMap<Long, Map<Place, List<Said>>> told = new TreeMap<>();
+            /** By sequence and then by claimed outcome, the replies that claim it. */
+            private final TreeMap<Long, Map<Outcome, List<Claim>>> claims = new TreeMap<>();
 
             private final long configuration;
             private boolean isAnswered;
@@ -143,83 +146,83 @@ ReplicaFault fault = event.fault();
             }
 
             void add(int from, SignedReply reply, Attestation attestation) {
-                Said said = new Said(from, reply);
+                Claim claim = new Claim(from, reply);
                 if (!different.containsEntry(from, reply)) {
                     different.put(from, reply);
-                    told.computeIfAbsent(attestation.getSequence(), any -> new LinkedHashMap<>())
+                    claims.computeIfAbsent(attestation.getSequence(), any -> new LinkedHashMap<>())
                             .computeIfAbsent(
-                                    new Place(attestation.getChainHead(), attestation.getRoot()),
+                                    new Outcome(attestation.getChainHead(), attestation.getRoot()),
                                     any -> new ArrayList<>())
-                            .add(said);
+                            .add(claim);
                 }
             }
         }
 
         private record Owed(Question question, int replica) {}
 
-        private final RunContext facts;
+        private final RunContext context;
         private final Violations findings;
         private final Map<Question, Answers> questions = new HashMap<>(); // never iterated
         private final LinkedHashMap<Owed, Violation> owed = new LinkedHashMap<>();
         private final Set<Owed> blamed = new HashSet<>(); // never iterated
 
-        Blame(RunContext facts, Violations findings) {
-            this.facts = facts;
+        Blame(RunContext context, Violations findings) {
+            this.context = context;
             this.findings = findings;
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof ReplyReceived received) {
-onReplyReceived(received);
-} else if (event instanceof Answered answered) {
-onAnswered(answered);
-} else if (event instanceof Blamed blamedEvent) {
-onBlamed(blamedEvent);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+        public void on(SimEvent event) {
+            if (event instanceof ReplyReceived received) {
+                onReplyReceived(received);
+            } else if (event instanceof Answered answered) {
+                onAnswered(answered);
+            } else if (event instanceof Blamed blamedEvent) {
+                onBlamed(blamedEvent);
+            } else if (event instanceof RunEnded ended) {
+                onRunEnded(ended);
+            }
+        }
 
-private void onReplyReceived(ReplyReceived event) {
+        private void onReplyReceived(ReplyReceived event) {
             try {
                 Attestation attestation = Attestation.parseFrom(event.reply().getAttestation());
                 Question question = new Question(event.node(), event.first());
                 Answers answers = questions.computeIfAbsent(
-                        question, any -> new Answers(facts.seats().configurationOf(event.node())));
+                        question, any -> new Answers(context.view().configurationOf(event.node())));
                 answers.add(event.replica(), event.reply(), attestation);
                 judge(event.atMicros(), question, answers, attestation.getSequence());
             } catch (InvalidProtocolBufferException e) {
-                return; // it says nothing
+                return; // An unreadable reply claims nothing.
             }
         }
 
         private void onAnswered(Answered event) {
             Question question = new Question(event.node(), event.first());
             Answers answers = questions.computeIfAbsent(
-                    question, any -> new Answers(facts.seats().configurationOf(event.node())));
+                    question, any -> new Answers(context.view().configurationOf(event.node())));
             answers.isAnswered = true;
-            List.copyOf(answers.told.keySet())
+            List.copyOf(answers.claims.keySet())
                     .forEach(sequence -> judge(event.atMicros(), question, answers, sequence));
         }
 
         private void judge(long atMicros, Question question, Answers answers, long sequence) {
-            Map<Place, List<Said>> told = answers.told.getOrDefault(sequence, Map.of());
-            if (!answers.isAnswered || sequence == SignedReplies.NO_BATCH || told.size() < 2) {
+            Map<Outcome, List<Claim>> claims = answers.claims.getOrDefault(sequence, Map.of());
+            if (!answers.isAnswered || sequence == SignedReplies.NO_BATCH || claims.size() < 2) {
                 return;
             }
-            Configuration newest = facts.chain().newest();
+            Configuration newest = context.chain().newest();
             if (answers.configuration != newest.number()) {
                 return; // The client drops the answers of replaced keys, and f may have changed.
             }
-            Map<Place, TreeSet<Integer>> signers = new LinkedHashMap<>();
-            told.forEach((place, all) -> all.forEach(said -> {
-                if (facts.isSaidBy().test(said.replica(), said.reply())) {
-                    signers.computeIfAbsent(place, any -> new TreeSet<>()).add(said.replica());
+            Map<Outcome, TreeSet<Integer>> signers = new LinkedHashMap<>();
+            claims.forEach((outcome, all) -> all.forEach(claim -> {
+                if (context.isSignedBy().test(claim.replica(), claim.reply())) {
+                    signers.computeIfAbsent(outcome, any -> new TreeSet<>()).add(claim.replica());
                 }
             }));
-            List<Place> truths = signers.entrySet().stream()
-                    .filter(place -> place.getValue().size() > RunContext.faultyMax(newest.voters()))
+            List<Outcome> truths = signers.entrySet().stream()
+                    .filter(outcome -> outcome.getValue().size() > RunContext.faultyMax(newest.voters()))
                     .map(Map.Entry::getKey)
                     .toList();
             if (truths.size() == 1) {
@@ -232,8 +235,8 @@ private void onReplyReceived(ReplyReceived event) {
 
         private void owes(long atMicros, Question question, Answers answers, int faulty, long sequence) {
             if (answers.different.get(faulty).size() < ReceivedAnswers.ANSWERS_PER_REPLICA_MAX) {
-                String what = "client " + question.node() + " was told of operation "
-                        + question.first().number() + " what f+1 replicas contradict, by replica " + faulty
+                String what = "client " + question.node() + " got a reply to operation "
+                        + question.first().number() + " that f+1 replicas contradict, from replica " + faulty
                         + ", and does not blame it";
                 owed.putIfAbsent(
                         new Owed(question, faulty), new Violation("I11", atMicros, question.node(), sequence, what));
@@ -241,7 +244,7 @@ private void onReplyReceived(ReplyReceived event) {
         }
 
         private void onBlamed(Blamed event) {
-ReplicaFault fault = event.fault();
+            ReplicaFault fault = event.fault();
             if (fault.isProof()) {
                 blamed.add(new Owed(new Question(event.node(), fault.operation().orElseThrow()), fault.replica()));
             }

@@ -15,9 +15,9 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I16: agreed time is the (f+1)-th largest of what the replicas' clocks were last ordered to show, or what it was before, whichever
- * is later: the rule once more, and as plainly as it reads. So it is equal everywhere, never goes back, and is never ahead of
- * every correct clock.
+ * I16: agreed time is the (f+1)-th largest of the replicas' latest ordered readings, unless it was already later. This
+ * class implements the rule a second time. Agreed time is therefore equal everywhere, never goes back, and is never
+ * ahead of all correct clocks.
  */
 final class AgreedClock implements Check {
     private static final String ID = "I16";
@@ -26,13 +26,13 @@ final class AgreedClock implements Check {
 
     private final Configuration genesis;
 
-    /** By the first sequence that each decides. */
+    /** The configurations, by the first sequence that each decides. */
     private final TreeMap<Long, Configuration> configurations = new TreeMap<>();
 
     private Configuration current;
     private final Violations findings;
     private final TreeMap<Long, Shown> shown = new TreeMap<>();
-    private final Map<ClientId, Long> latest = new HashMap<>(); // its order is of no account
+    private final Map<ClientId, Long> latest = new HashMap<>(); // Its order does not matter.
     private final TreeSet<ClientId> readThisBatch = new TreeSet<>();
     private long highestHonestMicros;
     private long nowMicros;
@@ -44,15 +44,13 @@ final class AgreedClock implements Check {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof ClockSent sent) {
-        highestHonestMicros = Math.max(highestHonestMicros, sent.readingMicros());
-    } else if (event instanceof Executed executed) {
-onExecuted(executed);
-}
-}
-
-
+    public void on(SimEvent event) {
+        if (event instanceof ClockSent sent) {
+            highestHonestMicros = Math.max(highestHonestMicros, sent.readingMicros());
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        }
+    }
 
     private void onExecuted(Executed event) {
         configurations.putIfAbsent(
@@ -62,8 +60,8 @@ onExecuted(executed);
         if (first.agreedMicros() != agreed) {
             add(
                     event,
-                    "replica " + event.replicaId() + " has come to time " + agreed + ", replica " + first.replicaId()
-                            + " to " + first.agreedMicros());
+                    "replica " + event.replicaId() + " has the agreed time " + agreed + ", replica " + first.replicaId()
+                            + " has " + first.agreedMicros());
         }
     }
 
@@ -72,20 +70,20 @@ onExecuted(executed);
         return genesis.replicaIdOf(key) >= 0;
     }
 
-    /** Whether the key has a seat in the batch that is executed once more. */
-    boolean isSeated(ClientId key) {
+    /** Whether the key is a member in the batch that is being re-executed. */
+    boolean isMember(ClientId key) {
         return current.replicaIdOf(key) >= 0;
     }
 
     void beginBatch(long sequence) {
         current = configurations.getOrDefault(sequence, current);
-        latest.keySet().removeIf(key -> !isSeated(key));
+        latest.keySet().removeIf(key -> !isMember(key));
         readThisBatch.clear();
     }
 
     /**
-     * A replica's reading was ordered; only its first in a batch counts, and only if no operation with a higher number was executed
-     * before it. Whether time has advanced.
+     * Takes a replica's ordered reading, and returns whether time has advanced. Only the replica's first reading in a
+     * batch counts, and only if none of its operations with a higher number was executed before.
      */
     boolean take(ClientId replica, boolean isLatest, long readingMicros) {
         if (!isLatest || !current.votes(current.replicaIdOf(replica)) || !readThisBatch.add(replica)) {
@@ -102,18 +100,18 @@ onExecuted(executed);
         return advances;
     }
 
-    /** When the next command is executed, by agreed time. */
+    /** The agreed time at which the next command is executed. */
     long nowMicros() {
         return nowMicros;
     }
 
-    /** A batch was executed once more, by the plain rule. */
+    /** Compares the time after a re-executed batch with that of the replicas. */
     void endBatch(Executed event) {
         Shown host = shown.getOrDefault(event.sequence(), new Shown(event.replicaId(), nowMicros));
         if (host.agreedMicros() != nowMicros) {
             add(
                     event,
-                    "replica " + host.replicaId() + " has come to time " + host.agreedMicros() + ", not to "
+                    "replica " + host.replicaId() + " has the agreed time " + host.agreedMicros() + ", not "
                             + nowMicros);
         }
         if (nowMicros > highestHonestMicros) {

@@ -43,19 +43,19 @@ final class Agreement implements Check {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof StateHashed hashed) {
-onStateHashed(hashed);
-} else if (event instanceof Restored restored) {
-        compare(restored.atMicros(), restored.replicaId(), restored.sequence(), restored.chainHead());
-    } else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof StateHashed hashed) {
+            onStateHashed(hashed);
+        } else if (event instanceof Restored restored) {
+            compare(restored.atMicros(), restored.replicaId(), restored.sequence(), restored.chainHead());
+        } else if (event instanceof RunEnded ended) {
+            onRunEnded(ended);
+        }
+    }
 
-private void onExecuted(Executed event) {
+    private void onExecuted(Executed event) {
         Optional<Executed> first = history.add(event);
         first.filter(one -> !one.chainHead().equals(event.chainHead()))
                 .ifPresent(one ->
@@ -75,8 +75,6 @@ private void onExecuted(Executed event) {
         }
     }
 
-    
-
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
             if (standing.host().isPresent()) {
@@ -87,7 +85,7 @@ private void onExecuted(Executed event) {
         compareStates(event);
     }
 
-    /** Also what no reply and no checkpoint has told of. */
+    /** Compares whole states, which may differ where no reply and no checkpoint shows it. */
     private void compareStates(RunEnded event) {
         TreeMap<Long, ReplicaState> first = new TreeMap<>();
         for (ReplicaState standing : event.replicas()) {
@@ -113,7 +111,7 @@ private void onExecuted(Executed event) {
                     "replica " + standing.replicaId() + " and replica " + first.replicaId()
                             + " end with different states"
                             + (roots.areEqual()
-                                    ? ", of which the digests do not tell"
+                                    ? ", although their digests are equal"
                                     : " of "
                                             + String.join(
                                                     ", ",
@@ -132,7 +130,7 @@ private void onExecuted(Executed event) {
                     atMicros,
                     replicaId,
                     sequence,
-                    "replica " + replicaId + " stands after a history that no correct replica executed");
+                    "replica " + replicaId + " has the state of a history that no correct replica executed");
         }
     }
 
@@ -140,7 +138,7 @@ private void onExecuted(Executed event) {
         findings.add(new Violation(ID, atMicros, replicaId, sequence, what));
     }
 
-    /** Says in which command two replicas first came to different results. */
+    /** Describes the first command for which two replicas had different results. */
     static final class Divergence {
         private final Executed one;
         private final Executed other;
@@ -188,20 +186,20 @@ private void onExecuted(Executed event) {
                 if (!result.equals(another)) {
                     return "command " + (commandsBefore + i) + " of equal batches, operation "
                             + (ones.getFirstOperation() + i) + " of client " + abbreviated(ones.getClient())
-                            + ", is the first to differ: replica " + one.replicaId() + " came to "
+                            + ", is the first to differ: replica " + one.replicaId() + " returned "
                             + text(result, another)
                             + ", replica "
-                            + other.replicaId() + " to " + text(another, result)
+                            + other.replicaId() + " returned " + text(another, result)
                             + "; the service is not deterministic or its snapshot is not all of it, and neither replica is to blame";
                 }
             }
-            ByteString told = first.toByteString();
-            ByteString toldByOther = second.toByteString();
-            return "replica " + one.replicaId() + " told its subscribers or client " + Bytes.shown(told, toldByOther)
-                    + ", replica " + other.replicaId() + " " + Bytes.shown(toldByOther, told) + ", after equal batches";
+            ByteString leaf = first.toByteString();
+            ByteString otherLeaf = second.toByteString();
+            return "replica " + one.replicaId() + " sent its subscribers or client " + Bytes.shown(leaf, otherLeaf)
+                    + ", replica " + other.replicaId() + " " + Bytes.shown(otherLeaf, leaf) + ", after equal batches";
         }
 
-        /** What of a result tells it from another one. */
+        /** The part of a result that differs from another result. */
         static String text(OperationResult result, OperationResult another) {
             return (result.getEffective() ? "" : "refused ")
                     + (result.getStatus() == 0 ? "" : "status " + result.getStatus() + " ")
@@ -223,36 +221,36 @@ private void onExecuted(Executed event) {
     }
 
     /**
-     * The other half of I1: no correct replica's state turns out to be another than a quorum's; and where a service that is not
-     * deterministic has brought one to that, it is given the quorum's before the end (I9).
+     * The other half of I1: no correct replica diverges from a quorum. If a nondeterministic service makes one diverge,
+     * it must get the quorum's state before the run ends (I9).
      */
     static final class Repair implements Check {
-        private final RunContext facts;
+        private final RunContext context;
         private final Violations findings;
         private final TreeMap<Integer, Long> divergedAt = new TreeMap<>();
 
-        Repair(RunContext facts, Violations findings) {
-            this.facts = facts;
+        Repair(RunContext context, Violations findings) {
+            this.context = context;
             this.findings = findings;
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof Diverged diverged) {
-onDiverged(diverged);
-} else if (event instanceof Restored restored) {
-onRestored(restored);
-} else if (event instanceof CheckpointStable stable) {
-onCheckpointStable(stable);
-} else if (event instanceof Crashed crashed) {
-onCrashed(crashed);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+        public void on(SimEvent event) {
+            if (event instanceof Diverged diverged) {
+                onDiverged(diverged);
+            } else if (event instanceof Restored restored) {
+                onRestored(restored);
+            } else if (event instanceof CheckpointStable stable) {
+                onCheckpointStable(stable);
+            } else if (event instanceof Crashed crashed) {
+                onCrashed(crashed);
+            } else if (event instanceof RunEnded ended) {
+                onRunEnded(ended);
+            }
+        }
 
-private void onDiverged(Diverged event) {
-int replicaId = event.replicaId();
+        private void onDiverged(Diverged event) {
+            int replicaId = event.replicaId();
             divergedAt.put(replicaId, event.sequence());
             findings.add(new Violation(
                     "I1",
@@ -267,19 +265,20 @@ int replicaId = event.replicaId();
                     event.replicaId(), (replicaId, sequence) -> event.sequence() >= sequence ? null : sequence);
         }
 
-        /** Where its own state is that of a later checkpoint it has come right by itself. */
+        /** A replica whose own state matches a later checkpoint has converged again by itself. */
         private void onCheckpointStable(CheckpointStable event) {
-            divergedAt.computeIfPresent(event.replicaId(), (unused, diverged) -> event.sequence() > diverged ? null : diverged);
+            divergedAt.computeIfPresent(
+                    event.replicaId(), (unused, diverged) -> event.sequence() > diverged ? null : diverged);
         }
 
-        /** It begins again with what its disk holds, and notices again if that is wrong. */
+        /** The replica restarts from its disk, and notices again if that state is wrong. */
         private void onCrashed(Crashed event) {
             divergedAt.remove(event.replicaId());
         }
 
         private void onRunEnded(RunEnded event) {
             divergedAt.forEach((replicaId, sequence) -> {
-                if (facts.isCorrect(replicaId)) {
+                if (context.isCorrect(replicaId)) {
                     findings.add(new Violation(
                             "I9",
                             event.atMicros(),

@@ -30,64 +30,59 @@ import org.kingcobra.sim.internal.check.ClientChecks.Replies;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 
 /**
- * All invariants of a run, told of everything that happens. What faulty replicas say about themselves is not passed on: nothing is promised
- * of them.
+ * All invariants of a run. An event about a faulty replica's own state is not passed on, because nothing is promised of
+ * that replica.
  */
 public final class Checks implements Observer {
-    private final RunContext facts;
+    private final RunContext context;
     private final Violations findings = new Violations();
     private final SignedEnvelopes asked = new SignedEnvelopes();
 
     private final List<Check> invariants;
 
     /**
-     * @param tags of the services that are mounted
-     * @param further invariants of the workload's own, which report to the findings that they are given
+     * Creates the invariants of one run.
+     *
+     * @param tags the tags of the mounted services
+     * @param further creates the workload's own invariants, which report to the given findings
      */
-    public Checks(RunContext facts, Set<Integer> tags, Model model, BiFunction<Violations, Order, List<Check>> further) {
-        this.facts = facts;
+    public Checks(
+            RunContext context, Set<Integer> tags, Model model, BiFunction<Violations, Order, List<Check>> further) {
+        this.context = context;
         History history = new History();
-        AgreedClock clock = new AgreedClock(facts.chain().newest(), findings);
+        AgreedClock clock = new AgreedClock(context.chain().newest(), findings);
         Reexecution reexecution = new Reexecution(
                 asked,
                 history,
-                new Reexecution.Services(tags, facts.rules(), model, facts.signedByReplicas(), clock),
+                new Reexecution.Services(tags, context.limits(), model, context.signedByReplicas(), clock),
                 findings);
         this.invariants = ImmutableList.<Check>builder()
-                .add(new Agreement(history, findings)) // first: it writes the history
-                .add(clock) // it must know what was told before that is executed
+                .add(new Agreement(history, findings)) // It comes first, because it writes the history.
+                .add(clock) // It must know a reading before the re-execution does.
                 .add(reexecution)
                 .add(new Replies(reexecution, findings))
                 .add(new RealTimeOrder(reexecution, findings))
-                .add(new Permanence(reexecution, facts, findings))
+                .add(new Permanence(reexecution, context, findings))
                 .add(new Liveness(findings))
-                .add(new Accuracy(asked, facts, findings))
-                .add(new SignedVotes(facts::isAccountable, findings::add))
-                .add(new Completeness(facts, findings))
-                .add(new ConvictionCheck(facts, findings))
-                .add(new Blame(facts, findings))
-                .add(new MemoryBounds(facts, findings))
-                .add(new DiskBounds(facts, findings))
-                .add(new Repair(facts, findings))
-                .add(new VoteSafetyCheck(facts, findings))
-                .add(new VoterConsistencyCheck(facts, findings))
-                .add(new LeaderTimeoutCheck(facts, findings))
+                .add(new Accuracy(asked, context, findings))
+                .add(new SignedVotes(context::isAccountable, findings::add))
+                .add(new Completeness(context, findings))
+                .add(new ConvictionCheck(context, findings))
+                .add(new Blame(context, findings))
+                .add(new MemoryBounds(context, findings))
+                .add(new DiskBounds(context, findings))
+                .add(new Repair(context, findings))
+                .add(new VoteSafetyCheck(context, findings))
+                .add(new VoterConsistencyCheck(context, findings))
+                .add(new LeaderTimeoutCheck(context, findings))
                 .addAll(further.apply(findings, reexecution))
                 .build();
-        
     }
 
-    /** In the order in which they were found. */
+    /** The violations so far, the earliest first. */
     public List<Violation> violations() {
         return findings.list();
     }
-
-
-
-    
-
-
-
 
     @Override
     public void on(SimEvent event) {
@@ -96,7 +91,7 @@ public final class Checks implements Observer {
         }
         if (event instanceof RunEnded ended) {
             List<ReplicaState> correct = ended.replicas().stream()
-                    .filter(replica -> facts.isCorrect(replica.replicaId()))
+                    .filter(replica -> context.isCorrect(replica.replicaId()))
                     .toList();
             check(new RunEnded(ended.atMicros(), correct, ended.unanswered()));
         } else if (!(event instanceof SimEvent.AtReplica local) || isJudged(local)) {
@@ -107,10 +102,13 @@ public final class Checks implements Observer {
     /** Whether the replica is sound enough for this event to count. An amnesiac replica is honest, but not correct. */
     private boolean isJudged(SimEvent.AtReplica event) {
         if (event instanceof Suspected || event instanceof Diverged) {
-            return facts.isCorrect(event.replicaId());
+            return context.isCorrect(event.replicaId());
         }
-        boolean countsAnywhere = event instanceof RequestArrived || event instanceof LinkClosed || event instanceof Started || event instanceof Reported;
-        return countsAnywhere || facts.isHonest(event.replicaId());
+        boolean countsAnywhere = event instanceof RequestArrived
+                || event instanceof LinkClosed
+                || event instanceof Started
+                || event instanceof Reported;
+        return countsAnywhere || context.isHonest(event.replicaId());
     }
 
     private void check(SimEvent event) {

@@ -17,7 +17,7 @@ import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
-/** Invariants of what clients see: right answers, in real-time order, never lost, and in time. */
+/** The invariants that clients can observe: replies are right, in real-time order, durable and timely. */
 final class ClientChecks {
     private ClientChecks() {}
 
@@ -30,43 +30,43 @@ final class ClientChecks {
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof RunEnded ended) {
-ended.unanswered()
-                    .forEach(waiting -> findings.add(new Violation(
-                            "I9",
-                            ended.atMicros(),
-                            waiting.node(),
-                            0,
-                            "operation " + waiting.operation() + " has waited since " + waiting.sinceMicros()
-                                    + " us and everything is healed")));
-}
-}
+        public void on(SimEvent event) {
+            if (event instanceof RunEnded ended) {
+                ended.unanswered()
+                        .forEach(waiting -> findings.add(new Violation(
+                                "I9",
+                                ended.atMicros(),
+                                waiting.node(),
+                                0,
+                                "operation " + waiting.operation() + " has waited since " + waiting.sinceMicros()
+                                        + " us and everything is healed")));
+            }
+        }
     }
 
-    /** I8: what a client was told of is, in the end, in the state of every correct replica that runs, whatever crashed. */
+    /**
+     * I8: in the end each acknowledged operation is in the state of every running correct replica, despite any crashes.
+     */
     static final class Permanence implements Check {
         private final Reexecution reexecution;
-        private final RunContext facts;
+        private final RunContext context;
         private final Violations findings;
         private final List<Answered> answers = new ArrayList<>();
 
-        Permanence(Reexecution reexecution, RunContext facts, Violations findings) {
+        Permanence(Reexecution reexecution, RunContext context, Violations findings) {
             this.reexecution = reexecution;
-            this.facts = facts;
+            this.context = context;
             this.findings = findings;
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof Answered answered) {
-            answers.add(answered);
-        } else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
-
-
+        public void on(SimEvent event) {
+            if (event instanceof Answered answered) {
+                answers.add(answered);
+            } else if (event instanceof RunEnded ended) {
+                onRunEnded(ended);
+            }
+        }
 
         private void onRunEnded(RunEnded event) {
             long last = 0;
@@ -75,17 +75,18 @@ onRunEnded(ended);
                 Optional<ModelClientTable.Taken> taken = reexecution
                         .windows()
                         .taken(answer.operation(answer.replies().size() - 1));
-                last = Math.max(last, taken.map(ModelClientTable.Taken::sequence).orElse(0L));
+                last = Math.max(
+                        last, taken.map(ModelClientTable.Taken::sequence).orElse(0L));
             }
             for (ReplicaState standing : event.replicas()) {
                 long executed = standing.host().map(host -> host.sequence()).orElse(Long.MAX_VALUE);
-                if (facts.isCorrect(standing.replicaId()) && executed < last) {
+                if (context.isCorrect(standing.replicaId()) && executed < last) {
                     findings.add(new Violation(
                             "I8",
                             event.atMicros(),
                             standing.replicaId(),
                             last,
-                            "clients were told of this batch, and replica " + standing.replicaId() + " ends at "
+                            "clients have replies from this batch, and replica " + standing.replicaId() + " ends at "
                                     + executed));
                 }
             }
@@ -93,8 +94,8 @@ onRunEnded(ended);
     }
 
     /**
-     * I7 for what is ordered: the order is total, so it is enough that no operation stands after one that was asked for after it had
-     * ended. Linear in the number of operations, but for sorting.
+     * I7 for ordered operations. The order is total, so it is enough that no operation precedes one that had ended
+     * before it was sent. Apart from sorting, the check takes linear time.
      */
     static final class RealTimeOrder implements Check {
         private record Ended(int node, OperationId operation, long askedMicros, long endedMicros, long sequence) {}
@@ -110,24 +111,22 @@ onRunEnded(ended);
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof Signed signed) {
-onSigned(signed);
-} else if (event instanceof Answered answered) {
-            answers.add(answered);
-        } else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+        public void on(SimEvent event) {
+            if (event instanceof Signed signed) {
+                onSigned(signed);
+            } else if (event instanceof Answered answered) {
+                answers.add(answered);
+            } else if (event instanceof RunEnded ended) {
+                onRunEnded(ended);
+            }
+        }
 
-private void onSigned(Signed event) {
+        private void onSigned(Signed event) {
 
             for (int i = 0; i < event.envelope().operations().size() && event.honest(); i++) {
                 askedMicros.putIfAbsent(event.envelope().operationId(i), event.atMicros());
             }
         }
-
-        
 
         private void onRunEnded(RunEnded event) {
             List<Ended> byEnd = new ArrayList<>();
@@ -175,11 +174,13 @@ private void onSigned(Signed event) {
                             + " was asked for when operation "
                             + earlier.operation().number() + " of "
                             + earlier.operation().client() + " had ended at sequence " + earlier.sequence()
-                            + ", and stands before it");
+                            + ", and is ordered before it");
         }
     }
 
-    /** The clients' half of I6: what an honest client believes is what the operation came to in the group's order. */
+    /**
+     * The clients' half of I6: an honest client accepts only the result that the operation has in the group's order.
+     */
     static final class Replies implements Check {
         private final Reexecution reexecution;
         private final Violations findings;
@@ -191,17 +192,17 @@ private void onSigned(Signed event) {
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof Answered answered) {
-onAnswered(answered);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+        public void on(SimEvent event) {
+            if (event instanceof Answered answered) {
+                onAnswered(answered);
+            } else if (event instanceof RunEnded ended) {
+                onRunEnded(ended);
+            }
+        }
 
-private void onAnswered(Answered event) {
+        private void onAnswered(Answered event) {
             if (!isKnown(event)) {
-                unknown.add(event); // perhaps its batch is known and one before it is not
+                unknown.add(event); // An earlier batch may still be unknown.
             }
         }
 
@@ -211,9 +212,9 @@ private void onAnswered(Answered event) {
                 if (taken.isEmpty()) {
                     return false;
                 }
-                Reply told = event.replies().get(i);
-                if (!taken.get().reply().equals(told) && reexecution.isOn()) {
-                    add(event, i, taken.get().sequence(), "was told of another result than the group came to");
+                Reply accepted = event.replies().get(i);
+                if (!taken.get().reply().equals(accepted) && reexecution.isOn()) {
+                    add(event, i, taken.get().sequence(), "accepted another result than the group's");
                 }
             }
             return true;
@@ -222,7 +223,7 @@ private void onAnswered(Answered event) {
         private void onRunEnded(RunEnded event) {
             unknown.stream()
                     .filter(answer -> reexecution.isOn() && !isKnown(answer))
-                    .forEach(answer -> add(answer, 0, 0, "was told of a result, and no correct replica executed it"));
+                    .forEach(answer -> add(answer, 0, 0, "accepted a result, and no correct replica executed it"));
         }
 
         private void add(Answered event, int index, long sequence, String what) {

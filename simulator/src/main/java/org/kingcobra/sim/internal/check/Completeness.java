@@ -32,82 +32,78 @@ import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I11: a replica that signs two WRITEs, ACCEPTs or PROPOSEs of one slot, or a PROPOSE of an envelope that nobody signed, is reported by each
- * replica that has heard it while it took part in the slot's regency and could still use it. What is about sequences that the
- * replica has executed, or cannot look at yet, may be forgotten: it harms nobody. A report of an earlier proof against the same
- * replica is enough, as nobody is reported twice. Who crashes may forget all it has heard, and begins anew.
+ * I11: a replica signs two WRITEs, ACCEPTs or PROPOSEs for one slot, or proposes a forged envelope. Each replica that
+ * received them in the slot's regency, and could still use them, must report it.
+ *
+ * <p>A replica may forget messages about sequences that it has executed or that lie beyond its window. It may forget
+ * everything in a crash. It reports each replica only once, so an earlier report is enough.
  */
 final class Completeness implements Check {
-    /** What is found may wait for the disk before it is told. */
-    static final long TOLD_WITHIN_MICROS = 100_000;
+    /** A report may wait this long for the disk. */
+    static final long REPORTED_WITHIN_MICROS = 100_000;
 
     private record Heard(int from, SignedKind kind, Slot slot) {}
 
-    /** What one run of a replica has heard and told. */
-    private static final class Ears {
+    /** The votes that one run of a replica has received, and the reports that it has made. */
+    private static final class Received {
         private final Map<Heard, List<Vote>> heard = new HashMap<>(); // never iterated
         private final TreeMap<Integer, Violation> owed = new TreeMap<>();
         private final TreeSet<Integer> reported = new TreeSet<>();
         private long executed;
         private long stable;
 
-        /** What the same replica has said of the same before, to be added to. */
+        /** The mutable list of the sender's earlier votes of the same kind and slot. */
         List<Vote> earlier(Vote vote) {
             return heard.computeIfAbsent(
                     new Heard(vote.replica(), vote.kind(), vote.slot()), any -> new ArrayList<>(1));
         }
     }
 
-    private final RunContext facts;
+    private final RunContext context;
     private final Violations findings;
-    private final List<Ears> seats;
+    private final List<Received> replicas;
 
-    Completeness(RunContext facts, Violations findings) {
-        this.facts = facts;
+    Completeness(RunContext context, Violations findings) {
+        this.context = context;
         this.findings = findings;
-        this.seats = Stream.generate(Ears::new).limit(facts.replicas()).collect(Collectors.toList());
+        this.replicas = Stream.generate(Received::new).limit(context.replicas()).collect(Collectors.toList());
     }
 
-    private Ears ears(int replicaId) {
-        return seats.get(replicaId);
+    private Received received(int replicaId) {
+        return replicas.get(replicaId);
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Started started) {
-onStarted(started);
-} else if (event instanceof Crashed crashed) {
-        seats.set(crashed.replicaId(), new Ears());
-    } else if (event instanceof Executed executed) {
-        ears(executed.replicaId()).executed = executed.sequence();
-    } else if (event instanceof Restored restored) {
-        ears(restored.replicaId()).executed = restored.sequence();
-    } else if (event instanceof CheckpointStable stable) {
-        ears(stable.replicaId()).stable = stable.sequence();
-    } else if (event instanceof ReceivedFromFaulty received && received.message() instanceof SimMessage.Ordering ordering) {
-onReceivedFromFaulty(received.atMicros(), received.replicaId(), ordering.message());
-} else if (event instanceof Reported reported) {
-        ears(reported.replicaId()).reported.add(reported.evidence().accused());
-    } else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
-
-private void onStarted(Started event) {
-        Ears ears = new Ears();
-        ears.stable =
-                event.incarnation().stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
-        ears.executed = ears.stable;
-        seats.set(event.replicaId(), ears);
+    public void on(SimEvent event) {
+        if (event instanceof Started started) {
+            onStarted(started);
+        } else if (event instanceof Crashed crashed) {
+            replicas.set(crashed.replicaId(), new Received());
+        } else if (event instanceof Executed executed) {
+            received(executed.replicaId()).executed = executed.sequence();
+        } else if (event instanceof Restored restored) {
+            received(restored.replicaId()).executed = restored.sequence();
+        } else if (event instanceof CheckpointStable stable) {
+            received(stable.replicaId()).stable = stable.sequence();
+        } else if (event instanceof ReceivedFromFaulty received
+                && received.message() instanceof SimMessage.Ordering ordering) {
+            onReceivedFromFaulty(received.atMicros(), received.replicaId(), ordering.message());
+        } else if (event instanceof Reported reported) {
+            received(reported.replicaId()).reported.add(reported.evidence().accused());
+        } else if (event instanceof RunEnded ended) {
+            onRunEnded(ended);
+        }
     }
 
-    
-
-    
-
-    
-
-    
+    private void onStarted(Started event) {
+        Received received = new Received();
+        received.stable = event.incarnation()
+                .stable()
+                .map(checkpoint -> checkpoint.sequence())
+                .orElse(0L);
+        received.executed = received.stable;
+        replicas.set(event.replicaId(), received);
+    }
 
     private void onReceivedFromFaulty(long atMicros, int replicaId, Message message) {
         if (message instanceof Message.VoteMessage cast) {
@@ -119,24 +115,26 @@ private void onStarted(Started event) {
         }
     }
 
-    /** Whether it is about the regency that the replica is in: votes before and after that it may forget. */
+    /** Whether the vote is for the replica's current regency. The replica may forget all others. */
     private boolean isOfItsRegency(int replicaId, Vote vote) {
-        return facts.seats().regency(replicaId).equals(Optional.of(vote.slot().at(0)));
+        return context.view().regency(replicaId).equals(Optional.of(vote.slot().at(0)));
     }
 
     private void heard(long atMicros, int replicaId, Vote vote) {
-        Ears ears = ears(replicaId);
+        Received received = received(replicaId);
         long sequence = vote.slot().sequence();
         boolean isVote = vote.kind() == SignedKind.WRITE || vote.kind() == SignedKind.ACCEPT;
-        boolean isKept = sequence > ears.stable
+        boolean isKept = sequence > received.stable
                 && sequence
-                        <= Math.max(ears.stable + facts.openMin(), facts.seats().logEnd(replicaId));
+                        <= Math.max(
+                                received.stable + context.openMin(),
+                                context.view().logEnd(replicaId));
         if (!isVote || !isKept || !isOfItsRegency(replicaId, vote)) {
             return;
         }
-        boolean isInWindow = sequence > ears.executed
-                && sequence <= ears.executed + facts.settings().window();
-        List<Vote> earlier = ears.earlier(vote);
+        boolean isInWindow = sequence > received.executed
+                && sequence <= received.executed + context.settings().window();
+        List<Vote> earlier = received.earlier(vote);
         if (isInWindow && isContradicted(earlier, vote)) {
             owes(atMicros, replicaId, vote, "heard two votes of replica " + vote.replica() + " for one " + vote.kind());
         }
@@ -147,50 +145,52 @@ private void onStarted(Started event) {
 
     private boolean isContradicted(List<Vote> earlier, Vote vote) {
         for (Vote other : earlier) {
-            if (!other.digest().equals(vote.digest()) && facts.proves().test(new Evidence.Equivocation(other, vote))) {
+            if (!other.digest().equals(vote.digest())
+                    && context.proves().test(new Evidence.Equivocation(other, vote))) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Within the window, and certain to fit into a batch. The batch itself may never arrive. */
+    /** Whether the proposal is within the window and certain to fit into a batch. Its batch may never arrive. */
     private boolean isUsable(int replicaId, Message.ProposeDigests message) {
         return isLeaders(message.vote(), Batch.digestOf(message.envelopes()))
                 && message.envelopes().size() == 1
                 && message.vote().slot().sequence()
-                        <= ears(replicaId).executed + facts.settings().window();
+                        <= received(replicaId).executed + context.settings().window();
     }
 
     private boolean isLeaders(Vote vote, Digest batch) {
-        int leader = facts.leader(vote.slot());
+        int leader = context.leader(vote.slot());
         return vote.kind() == SignedKind.PROPOSE
                 && vote.replica() == leader
                 && vote.digest().equals(batch);
     }
 
-    /** By the leader of the regency, and for the batch that comes with it. */
+    /** Whether the regency's leader has signed the proposal, for the batch that comes with it. */
     private boolean isLeaders(Message.Propose message) {
         Batch batch = message.batch();
         int envelopes = batch.envelopes().size();
         return isLeaders(message.vote(), batch.digest())
-                && envelopes <= facts.settings().batchEnvelopesMax()
-                && (envelopes <= 1 || batch.bytes() <= facts.settings().batchBytesMax());
+                && envelopes <= context.settings().batchEnvelopesMax()
+                && (envelopes <= 1 || batch.bytes() <= context.settings().batchBytesMax());
     }
 
-    /** The first of a slot binds its leader, if the replica can use it; those whose signature is wrong bind nobody. */
+    /** The first usable proposal of a slot binds its leader. A proposal with an invalid signature binds nobody. */
     private void proposed(long atMicros, int replicaId, Vote vote, Batch batch) {
-        Ears ears = ears(replicaId);
+        Received received = received(replicaId);
         long sequence = vote.slot().sequence();
-        if (sequence <= ears.executed || !isOfItsRegency(replicaId, vote)) {
+        if (sequence <= received.executed || !isOfItsRegency(replicaId, vote)) {
             return;
         }
-        List<Vote> earlier = ears.earlier(vote);
+        List<Vote> earlier = received.earlier(vote);
         if (isContradicted(earlier, vote)) {
             owes(atMicros, replicaId, vote, "heard two proposals of replica " + vote.replica() + " for one slot");
-        } else if (facts.seats().keepsProposal(replicaId, sequence)) {
+        } else if (context.view().keepsProposal(replicaId, sequence)) {
             earlier.add(vote);
-            if (facts.seats().judgesProposal(replicaId, sequence) && isProvedForged(new Message.Propose(vote, batch))) {
+            if (context.view().judgesProposal(replicaId, sequence)
+                    && isProvedForged(new Message.Propose(vote, batch))) {
                 owes(
                         atMicros,
                         replicaId,
@@ -203,11 +203,11 @@ private void onStarted(Started event) {
     private boolean isProvedForged(Message.Propose message) {
         return IntStream.range(0, message.batch().envelopes().size())
                 .mapToObj(index -> new Evidence.ForgedEnvelope(message.vote(), message.batch(), index))
-                .anyMatch(facts.proves());
+                .anyMatch(context.proves());
     }
 
     private void owes(long atMicros, int replicaId, Vote vote, String why) {
-        ears(replicaId)
+        received(replicaId)
                 .owed
                 .computeIfAbsent(
                         vote.replica(),
@@ -219,11 +219,10 @@ private void onStarted(Started event) {
                                 "replica " + replicaId + " " + why + " and has not reported it"));
     }
 
-    
-
     private void onRunEnded(RunEnded event) {
-        seats.forEach(ears -> ears.owed.forEach((accused, violation) -> {
-            if (!ears.reported.contains(accused) && violation.atMicros() <= event.atMicros() - TOLD_WITHIN_MICROS) {
+        replicas.forEach(received -> received.owed.forEach((accused, violation) -> {
+            if (!received.reported.contains(accused)
+                    && violation.atMicros() <= event.atMicros() - REPORTED_WITHIN_MICROS) {
                 findings.add(violation);
             }
         }));

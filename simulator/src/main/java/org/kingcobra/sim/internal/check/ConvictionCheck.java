@@ -28,10 +28,10 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
  * as leaders, and at most f. Standbys replace only convicted voters, and at most f.
  */
 final class ConvictionCheck implements Check {
-    private final RunContext facts;
+    private final RunContext context;
     private final Violations findings;
 
-    /** The seats whose disk has deceived them at some time. The proof may be ordered after they have recovered. */
+    /** The replicas whose disk has ever lost data unnoticed. The proof may be ordered after they have recovered. */
     private final Set<Integer> deceived = new TreeSet<>();
 
     /** The first violation of each rule. */
@@ -42,28 +42,28 @@ final class ConvictionCheck implements Check {
 
     private long checked;
 
-    ConvictionCheck(RunContext facts, Violations findings) {
-        this.facts = facts;
+    ConvictionCheck(RunContext context, Violations findings) {
+        this.context = context;
         this.findings = findings;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Started started) {
-onStarted(started);
-} else if (event instanceof ReplyReceived received) {
-onReplyReceived(received);
-} else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-onSent(sent.atMicros(), sent.from(), ordering.message());
-} else if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Started started) {
+            onStarted(started);
+        } else if (event instanceof ReplyReceived received) {
+            onReplyReceived(received);
+        } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+            onSent(sent.atMicros(), sent.from(), ordering.message());
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof RunEnded ended) {
+            onRunEnded(ended);
+        }
+    }
 
-private void onStarted(Started event) {
-        if (!facts.isAccountable(event.replicaId())) {
+    private void onStarted(Started event) {
+        if (!context.isAccountable(event.replicaId())) {
             deceived.add(event.replicaId());
         }
     }
@@ -75,7 +75,7 @@ private void onStarted(Started event) {
     }
 
     private boolean isBlameless(int replicaId) {
-        return facts.isAccountable(replicaId) && !deceived.contains(replicaId);
+        return context.isAccountable(replicaId) && !deceived.contains(replicaId);
     }
 
     /** The leaders of honest replicas must follow the membership's list of skipped voters. */
@@ -83,9 +83,10 @@ private void onStarted(Started event) {
         Optional<Vote> proposal = message instanceof Message.Propose whole
                 ? Optional.of(whole.vote())
                 : message instanceof Message.ProposeDigests digests ? Optional.of(digests.vote()) : Optional.empty();
-        proposal.filter(vote -> vote.replica() == replicaId && facts.isHonest(replicaId))
+        proposal.filter(vote -> vote.replica() == replicaId && context.isHonest(replicaId))
                 .map(Vote::slot)
-                .filter(slot -> !facts.seats().skipped(slot.membership()).isEmpty() && facts.leader(slot) != replicaId)
+                .filter(slot ->
+                        !context.view().skipped(slot.membership()).isEmpty() && context.leader(slot) != replicaId)
                 .ifPresent(slot -> found.putIfAbsent(
                         "turn",
                         new Violation(
@@ -103,8 +104,9 @@ private void onStarted(Started event) {
         }
         checked = event.sequence();
         // Any client could submit an honest reply as evidence, so the host is asked about one for each batch.
-        unjudged.filter(told -> event.host().wouldConvict(CoreCommands.accuseOfReply(told.reply(), 0)))
-                .ifPresent(told -> add(event, "a true reply would convict its signer", "replica " + told.replica()));
+        unjudged.filter(received -> event.host().wouldConvict(CoreCommands.accuseOfReply(received.reply(), 0)))
+                .ifPresent(received ->
+                        add(event, "a true reply would convict its signer", "replica " + received.replica()));
         unjudged = Optional.empty();
         FaultRecord record = event.host().faultRecord();
         for (Conviction conviction : record.convictions()) {

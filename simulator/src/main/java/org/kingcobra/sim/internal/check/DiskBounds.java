@@ -18,31 +18,32 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimDisk.DiskUse;
 
 /**
- * I13 of disks: what is not needed any more goes, and what is needed is not written over and over.
+ * I13 for disks: a replica deletes the files that it no longer needs, and does not write the others over and over.
  *
- * <p>A stable checkpoint is settled once its snapshot is synced. The next checkpoint finishes the snapshot at the latest.
- * A log needs two snapshots and the records after the older one. A replica votes at most 2K + W sequences, that is three
- * checkpoints, beyond a stable one. So no file is older than the checkpoint that settled four before the newest.
+ * <p>A stable checkpoint is settled once its snapshot is synced. The next checkpoint finishes the snapshot at the
+ * latest. A log needs two snapshots and the records after the older one. A replica votes at most 2K + W sequences, that
+ * is three checkpoints, beyond a stable one. So no file is older than the checkpoint that settled four before the
+ * newest.
  *
- * <p>Page files may be older; those of one snapshot hold at most twice as much as the largest. Files from before a crash
- * may stay until as many checkpoints have settled again. Nothing settles on a disk that is full or fails.
+ * <p>Page files may be older; those of one snapshot hold at most twice as much as the largest. Files from before a
+ * crash may stay until as many checkpoints have settled again. Nothing settles on a disk that is full or fails.
  *
  * <p>The ring of votes has a fixed bound of its own.
  */
 final class DiskBounds implements Check {
-    /** The newest settled one and the four before. */
+    /** The newest settled checkpoint and the four before it. */
     private static final int SETTLED_NEEDED = 5;
 
-    /** Of each file of pages that a snapshot shares with those before, all that are newer are smaller together. */
+    /** A snapshot has few page files, because each shared one is larger than all newer ones together. */
     private static final int PAGE_FILES = 16;
 
-    /** The file that says that a replica was never started. */
+    /** The file that marks a first boot. */
     private static final int TOKENS = 1;
 
     /**
      * A stable checkpoint.
      *
-     * @param syncsAsked when it became stable, or overdue
+     * @param syncsAsked the number of requested syncs when it became stable or overdue
      * @param isOverdue whether a later checkpoint is stable, so that all slices must be written
      */
     private record Stable(long atMicros, long sequence, long syncsAsked, boolean isOverdue) {
@@ -55,11 +56,11 @@ final class DiskBounds implements Check {
         }
     }
 
-    /** What one seat has been through. */
-    private static final class Seat {
+    /** The checkpoints, starts and regencies of one replica. */
+    private static final class ReplicaHistory {
         private final List<Stable> settled = new ArrayList<>();
         private final List<Stable> unsettled = new ArrayList<>(); // one at most
-        /** The highest one of each membership. */
+        /** The highest regency of each membership. */
         private final TreeMap<Long, Long> regencies = new TreeMap<>();
 
         private long stable;
@@ -67,25 +68,25 @@ final class DiskBounds implements Check {
         private long startedMicros;
         private long stableAtStart;
 
-        void startOver() {
+        void reset() {
             settled.clear();
             unsettled.clear();
         }
 
         void start(long atMicros) {
-            startOver();
+            reset();
             starts++;
             startedMicros = atMicros;
             stableAtStart = stable;
         }
 
-        /** Whether nothing that began at this time can be needed any more. */
+        /** Whether a file that was created at this time can no longer be needed. */
         boolean isBehind(Stable settledLongAgo, long micros) {
             boolean isLeft = micros < startedMicros && settledLongAgo.sequence() < stableAtStart;
             return micros < settledLongAgo.atMicros() && !isLeft;
         }
 
-        /** In each a replica may vote for a sequence anew. */
+        /** The number of regencies so far. In each a replica may vote again for a sequence. */
         long regencies() {
             long count = 0;
             for (long highest : regencies.values()) {
@@ -95,36 +96,33 @@ final class DiskBounds implements Check {
         }
     }
 
-    private final RunContext facts;
+    private final RunContext context;
     private final Violations findings;
-    private final List<Seat> seats;
+    private final List<ReplicaHistory> replicas;
 
-    DiskBounds(RunContext facts, Violations findings) {
-        this.facts = facts;
+    DiskBounds(RunContext context, Violations findings) {
+        this.context = context;
         this.findings = findings;
-        this.seats = Stream.generate(Seat::new).limit(facts.replicas()).toList();
+        this.replicas =
+                Stream.generate(ReplicaHistory::new).limit(context.replicas()).toList();
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Started started) {
-        seats.get(started.replicaId()).start(started.atMicros());
-    } else if (event instanceof Crashed crashed) {
-        seats.get(crashed.replicaId()).startOver();
-    } else if (event instanceof CheckpointStable stable) {
-onCheckpointStable(stable);
-} else if (event instanceof UsageSampled sampled) {
-onUsageSampled(sampled);
-}
-}
-
-
-
-    
+    public void on(SimEvent event) {
+        if (event instanceof Started started) {
+            replicas.get(started.replicaId()).start(started.atMicros());
+        } else if (event instanceof Crashed crashed) {
+            replicas.get(crashed.replicaId()).reset();
+        } else if (event instanceof CheckpointStable stable) {
+            onCheckpointStable(stable);
+        } else if (event instanceof UsageSampled sampled) {
+            onUsageSampled(sampled);
+        }
+    }
 
     private void onCheckpointStable(CheckpointStable event) {
-        Seat here = seats.get(event.replicaId());
-        SimDisk disk = facts.seats().disk(event.replicaId());
+        ReplicaHistory here = replicas.get(event.replicaId());
+        SimDisk disk = context.view().disk(event.replicaId());
         settle(here, disk);
         here.stable = Math.max(here.stable, event.sequence());
         here.unsettled.replaceAll(before -> before.overdue(disk));
@@ -138,19 +136,19 @@ onUsageSampled(sampled);
         return "snapshot-" + HexFormat.of().toHexDigits(sequence);
     }
 
-    private static void settle(Seat here, SimDisk disk) {
+    private static void settle(ReplicaHistory here, SimDisk disk) {
         if (!here.unsettled.isEmpty() && here.unsettled.get(0).isSettled(disk)) {
             here.settled.add(here.unsettled.remove(0));
         }
     }
 
     private void onUsageSampled(UsageSampled event) {
-long atMicros = event.atMicros();
-int replicaId = event.replicaId();
-        Seat here = seats.get(replicaId);
-        SimDisk disk = facts.seats().disk(replicaId);
+        long atMicros = event.atMicros();
+        int replicaId = event.replicaId();
+        ReplicaHistory here = replicas.get(replicaId);
+        SimDisk disk = context.view().disk(replicaId);
         settle(here, disk);
-        facts.seats()
+        context.view()
                 .regency(replicaId)
                 .ifPresent(now -> here.regencies.merge(now.membership(), now.regency(), Math::max));
         DiskUse all = disk.use();
@@ -174,10 +172,13 @@ int replicaId = event.replicaId();
         expect(atMicros, replicaId, use, allowed(disk, here, behind));
     }
 
-    /** One Decided and one Executed a sequence, one Wrote and one Accepted of it in each regency, three of the regency, and what opens a segment. */
-    private DiskUse allowed(SimDisk disk, Seat here, long behind) {
-        long sequences = here.stable + facts.openMax() - behind;
-        long checkpoints = sequences / facts.settings().checkpointInterval() + 1;
+    /**
+     * The bound for the log and the snapshots. A sequence has one Decided and one Executed record, and in each regency
+     * one Wrote and one Accepted. A regency has three records, and a segment has one that opens it.
+     */
+    private DiskUse allowed(SimDisk disk, ReplicaHistory here, long behind) {
+        long sequences = here.stable + context.openMax() - behind;
+        long checkpoints = sequences / context.settings().checkpointInterval() + 1;
         long openings = checkpoints + here.starts + disk.failures();
         long records = sequences * (2 * here.regencies() + 2) + 3 * here.regencies() + openings;
         long logged = records * (disk.largestWrite("log-") + disk.largestWrite("marks-"));

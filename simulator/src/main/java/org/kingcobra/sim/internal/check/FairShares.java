@@ -43,7 +43,7 @@ public final class FairShares implements Check {
         }
     }
 
-    private final RunContext facts;
+    private final RunContext context;
     private final FaultFreePeriod calm;
     private final Violations findings;
     private final Set<ClientId> keys = new HashSet<>(); // never iterated
@@ -51,22 +51,22 @@ public final class FairShares implements Check {
     private long sequence;
     private long batchStepsMax;
 
-    public FairShares(RunContext facts, FaultFreePeriod calm, Violations findings) {
-        this.facts = facts;
+    public FairShares(RunContext context, FaultFreePeriod calm, Violations findings) {
+        this.context = context;
         this.calm = calm;
         this.findings = findings;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Signed signed) {
-onSigned(signed);
-} else if (event instanceof Executed executed) {
-onExecuted(executed);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Signed signed) {
+            onSigned(signed);
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        }
+    }
 
-private void onSigned(Signed event) {
+    private void onSigned(Signed event) {
         if (event.atMicros() >= calm.untilMicros()) {
             return;
         }
@@ -107,18 +107,18 @@ private void onSigned(Signed event) {
     }
 
     private void judge(long atMicros, Waiting client) {
-        int turns = keys.size() + facts.replicas();
-        long places = client.pending.stream()
+        int turns = keys.size() + context.replicas();
+        long poolEntries = client.pending.stream()
                 .mapToLong(envelope -> 1 + (envelope.bytes().size() - 1) / RequestPool.ENVELOPE_BYTES)
                 .sum();
-        client.isExcused |= places * turns > facts.settings().pendingEnvelopesMax();
-        long roundMicros = (turns + facts.settings().window()) * calm.batchMicros(batchStepsMax)
-                + facts.settings().leaderTimeoutMicros() / 4;
+        client.isExcused |= poolEntries * turns > context.settings().pendingEnvelopesMax();
+        long roundMicros = (turns + context.settings().window()) * calm.batchMicros(batchStepsMax)
+                + context.settings().leaderTimeoutMicros() / 4;
         long waitedMicros = atMicros - client.sinceMicros;
         if (!client.pending.isEmpty()
                 && !client.isExcused
                 && waitedMicros > roundMicros
-                && calm.hasTimeFor(batchStepsMax, facts.settings(), facts.replicas())) {
+                && calm.hasTimeFor(batchStepsMax, context.settings(), context.replicas())) {
             client.isExcused = true; // One wait is reported once.
             findings.add(new Violation(
                     "I26",

@@ -5,10 +5,11 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 
 /**
- * The start of a run, for as long as its links are timely and no replica is faulty. Only then is speed promised (I25, I26).
+ * The start of a run, for as long as its links are timely and no replica is faulty. Only then is speed promised (I25,
+ * I26).
  *
- * @param untilMicros its end; 0 if the run is never calm
- * @param linkMicros a delay that no message exceeds meanwhile, but for a negligible chance
+ * @param untilMicros its end; 0 if the run has no such period
+ * @param linkMicros a delay that a message exceeds only with a negligible chance
  * @param stepNanos the price of one step of metered work
  */
 public record FaultFreePeriod(long untilMicros, long linkMicros, long stepNanos) {
@@ -24,7 +25,7 @@ public record FaultFreePeriod(long untilMicros, long linkMicros, long stepNanos)
         return batch.work().stream().mapToLong(EnvelopeWork::steps).sum();
     }
 
-    /** The time from one batch to the next, where none has more steps than these. */
+    /** The time from one batch to the next, if no batch has more than these steps. */
     long batchMicros(long steps) {
         return Math.min(BATCH_WORK_MICROS_MAX, steps * stepNanos / 1_000) + linkMicros + BATCH_OVERHEAD_MICROS;
     }

@@ -12,7 +12,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** I25: with timely links and no faulty replica, no leader is replaced before its term ends, whatever the clients send. */
 public final class FullTerms implements Check {
-    private final RunContext facts;
+    private final RunContext context;
     private final FaultFreePeriod calm;
     private final Violations findings;
     private long batchStepsMax;
@@ -21,22 +21,20 @@ public final class FullTerms implements Check {
     /** When the leader sent its SYNC. No replica's term begins earlier. */
     private long sinceMicros;
 
-    public FullTerms(RunContext facts, FaultFreePeriod calm, Violations findings) {
-        this.facts = facts;
+    public FullTerms(RunContext context, FaultFreePeriod calm, Violations findings) {
+        this.context = context;
         this.calm = calm;
         this.findings = findings;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-        batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(executed.execution()));
-    } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-onSent(sent.atMicros(), sent.from(), ordering.message());
-}
-}
-
-
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(executed.execution()));
+        } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+            onSent(sent.atMicros(), sent.from(), ordering.message());
+        }
+    }
 
     private void onSent(long atMicros, int replicaId, Message message) {
         if (atMicros < calm.untilMicros()
@@ -49,16 +47,16 @@ onSent(sent.atMicros(), sent.from(), ordering.message());
     }
 
     private void judge(long atMicros, int replicaId, Slot next) {
-        long termsMicros = (next.regency() - regency) * facts.settings().termMicros();
+        long termsMicros = (next.regency() - regency) * context.settings().termMicros();
         if (atMicros - sinceMicros < termsMicros
-                && calm.hasTimeFor(batchStepsMax, facts.settings(), facts.replicas())) {
+                && calm.hasTimeFor(batchStepsMax, context.settings(), context.replicas())) {
             findings.add(new Violation(
                     "I25",
                     atMicros,
                     replicaId,
                     0,
                     "regency " + next.regency() + " starts " + (atMicros - sinceMicros) + " us after regency " + regency
-                            + ", and a term is " + facts.settings().termMicros() + " us"));
+                            + ", and a term is " + context.settings().termMicros() + " us"));
         }
     }
 }

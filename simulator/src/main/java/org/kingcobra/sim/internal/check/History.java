@@ -11,17 +11,17 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.Signed;
 
-/** What correct replicas have executed: for each sequence what the first of them made of it. */
+/** The history of the correct replicas: for each sequence, the first execution by any of them. */
 final class History {
     private final TreeMap<Long, Executed> bySequence = new TreeMap<>();
     private long replayed;
 
-    /** Takes an execution; the one that was first at its sequence, if it was not this. */
+    /** Adds an execution. Returns the earlier one at its sequence, if there is one. */
     Optional<Executed> add(Executed event) {
         return Optional.ofNullable(bySequence.putIfAbsent(event.sequence(), event));
     }
 
-    /** The executions that follow without a gap on those handed out before; each is handed out once. */
+    /** The executions that follow the earlier results of this method without a gap. Each is returned once. */
     List<Executed> takeNext() {
         List<Executed> next = new ArrayList<>();
         for (Executed event = bySequence.get(replayed + 1); event != null; event = bySequence.get(replayed + 1)) {
@@ -31,7 +31,7 @@ final class History {
         return next;
     }
 
-    /** The last that was handed out. */
+    /** The last sequence that {@link #takeNext} has returned. */
     long replayed() {
         return replayed;
     }
@@ -44,7 +44,7 @@ final class History {
         return Optional.ofNullable(bySequence.get(sequence));
     }
 
-    /** All envelopes that their clients have signed. What is none of these was signed by nobody. */
+    /** All envelopes that their clients have signed. Any other envelope is forged. */
     static final class SignedEnvelopes {
         private final Map<ByteString, Signed> byBytes = new HashMap<>(); // never iterated
 

@@ -35,15 +35,16 @@ import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I19: a correct leader is left only when it was late (docs/PROTOCOL.md, section 8). A replica that sends SUSPECT of its own
- * accord has waited a leader timeout, by its own clock, for one of these: an envelope that came to it, a sequence on which it voted, a
- * membership that is to end, or the start of the regency. It asks of its own accord unless f+1 others, or the leader, have asked before.
+ * I19: a correct leader is replaced only when it was late (docs/PROTOCOL.md, section 8). A replica that sends SUSPECT
+ * of its own accord has waited a leader timeout by its own clock. It has waited for a received envelope, a sequence on
+ * which it voted, the end of a membership, or the start of the regency. It acts of its own accord unless f+1 others, or
+ * the leader, have asked before.
  *
  * <p>A closed link or a PING is a reason too. So are a term that has ended, and a regency that is carried into a new
  * membership. A STOP of its own accord needs the suspicions of a quorum.
  */
 final class LeaderTimeoutCheck implements Check {
-    /** What one replica waits for, and since when by its own clock. */
+    /** The things that one replica waits for, each with its start by the replica's clock. */
     private static final class Waiting {
         private final Map<ByteString, Long> envelopes = new LinkedHashMap<>();
         private final TreeMap<Long, Long> voted = new TreeMap<>();
@@ -57,21 +58,21 @@ final class LeaderTimeoutCheck implements Check {
 
         private long changeSince = Long.MAX_VALUE;
         private long startSince = Long.MAX_VALUE;
-        /** When it last had waited for long. */
+        /** The last time at which the replica had waited for a whole timeout. */
         private long lateAt = Long.MIN_VALUE / 2;
     }
 
-    private final RunContext facts;
+    private final RunContext context;
     private final Violations findings;
-    private final List<Waiting> seats;
+    private final List<Waiting> replicas;
 
-    /** By membership, the seats that have no holder or lose it. Nobody waits for such a leader. */
+    /** By membership, the replica ids that have no holder or lose it. Nobody waits for such a leader. */
     private final SetMultimap<Long, Integer> vacant = TreeMultimap.create();
 
     /** The sequences after which a membership's end or a configuration's first checkpoint is awaited. */
     private final Set<Long> filling = new TreeSet<>();
     /** The highest regency that each replica has asked for. */
-    private final Map<Integer, Slot> asked = new HashMap<>(); // its order is of no account
+    private final Map<Integer, Slot> asked = new HashMap<>(); // Its order does not matter.
 
     /** The regency after the highest one that each replica has suspected. */
     private final Map<Integer, Slot> suspected = new TreeMap<>();
@@ -79,59 +80,59 @@ final class LeaderTimeoutCheck implements Check {
     /** Every replica's clock when an honest one first asked for a regency. The term cannot have begun earlier. */
     private final Map<Slot, long[]> firstAskedMicros = new HashMap<>(); // never iterated
 
-    LeaderTimeoutCheck(RunContext facts, Violations findings) {
-        this.facts = facts;
+    LeaderTimeoutCheck(RunContext context, Violations findings) {
+        this.context = context;
         this.findings = findings;
-        this.seats = Stream.generate(Waiting::new).limit(facts.replicas()).collect(Collectors.toList());
+        this.replicas = Stream.generate(Waiting::new).limit(context.replicas()).collect(Collectors.toList());
     }
 
     private long now(int replicaId) {
-        return facts.seats().clockMicros(replicaId);
+        return context.view().clockMicros(replicaId);
     }
 
-    /** A quarter of the timeout is for the disk, which is between a vote and its message. */
+    /** Whether the wait counts as a timeout. A quarter is allowed for the disk, which delays each vote's message. */
     private boolean isLong(int replicaId, long since) {
         return since != Long.MAX_VALUE
-                && now(replicaId) - since >= facts.settings().leaderTimeoutMicros() * 3 / 4;
+                && now(replicaId) - since >= context.settings().leaderTimeoutMicros() * 3 / 4;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof RequestArrived arrived) {
-onRequestArrived(arrived);
-} else if (event instanceof Judged judged) {
-onJudged(judged);
-} else if (event instanceof Started started) {
-onStarted(started);
-} else if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof Restored restored) {
-onRestored(restored);
-} else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-onSent(sent.atMicros(), sent.from(), ordering.message());
-} else if (event instanceof LinkClosed closed) {
-        seats.get(closed.replicaId()).unlinked.add(closed.peer());
-    }
-}
-
-private void onRequestArrived(RequestArrived event) {
-int replicaId = event.replicaId();
-ByteString envelope = event.envelope();
-        if (!seats.get(replicaId).envelopes.containsKey(envelope)
-                && !facts.seats().isSpent(replicaId, envelope)) {
-            seats.get(replicaId).envelopes.putIfAbsent(envelope, now(replicaId));
+    public void on(SimEvent event) {
+        if (event instanceof RequestArrived arrived) {
+            onRequestArrived(arrived);
+        } else if (event instanceof Judged judged) {
+            onJudged(judged);
+        } else if (event instanceof Started started) {
+            onStarted(started);
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof Restored restored) {
+            onRestored(restored);
+        } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+            onSent(sent.atMicros(), sent.from(), ordering.message());
+        } else if (event instanceof LinkClosed closed) {
+            replicas.get(closed.replicaId()).unlinked.add(closed.peer());
         }
     }
 
-    /** It votes for what is valid; that its disk takes it comes later. */
+    private void onRequestArrived(RequestArrived event) {
+        int replicaId = event.replicaId();
+        ByteString envelope = event.envelope();
+        if (!replicas.get(replicaId).envelopes.containsKey(envelope)
+                && !context.view().isSpent(replicaId, envelope)) {
+            replicas.get(replicaId).envelopes.putIfAbsent(envelope, now(replicaId));
+        }
+    }
+
+    /** A replica votes for a valid batch at once, although the vote reaches its disk later. */
     private void onJudged(Judged event) {
         if (event.verdict() == Verdict.VALID) {
-            seats.get(event.replicaId()).voted.putIfAbsent(event.sequence(), now(event.replicaId()));
+            replicas.get(event.replicaId()).voted.putIfAbsent(event.sequence(), now(event.replicaId()));
         }
     }
 
     private void onStarted(Started event) {
-int replicaId = event.replicaId();
+        int replicaId = event.replicaId();
         Waiting waiting = new Waiting();
         long now = now(replicaId);
         waiting.startSince = now;
@@ -142,19 +143,20 @@ int replicaId = event.replicaId();
             } else if (entry instanceof LogRecord.Accepted accepted) {
                 waiting.voted.put(accepted.accept().slot().sequence(), now);
             } else if (entry instanceof LogRecord.Stopped stopped) {
-                asked.merge(replicaId, stopped.stop().slot(), LeaderTimeoutCheck::later); // which nobody may have heard yet
+                asked.merge(
+                        replicaId, stopped.stop().slot(), LeaderTimeoutCheck::later); // It may not have been sent yet.
             }
         }
-        seats.set(replicaId, waiting);
+        replicas.set(replicaId, waiting);
     }
 
     private void onExecuted(Executed event) {
         settle(event.replicaId(), event.sequence());
         long now = now(event.replicaId());
         boolean isToChange = event.host().newestMembership().firstSequence() > event.sequence() + 1;
-        Waiting waiting = seats.get(event.replicaId());
+        Waiting waiting = replicas.get(event.replicaId());
         waiting.changeSince = isToChange ? Math.min(waiting.changeSince, now) : Long.MAX_VALUE;
-        long interval = facts.settings().checkpointInterval();
+        long interval = context.settings().checkpointInterval();
         if (event.sequence() / interval * interval < event.host().membership().configuredAt()) {
             waiting.changeSince = Math.min(waiting.changeSince, now);
         }
@@ -173,23 +175,23 @@ int replicaId = event.replicaId();
     private void onRestored(Restored event) {
         settle(event.replicaId(), event.sequence());
         if (filling.contains(event.sequence())) {
-            seats.get(event.replicaId()).changeSince = now(event.replicaId());
+            replicas.get(event.replicaId()).changeSince = now(event.replicaId());
         }
     }
 
-    /** Forgets what is done. That it came late may be said after it came. */
+    /** Forgets the waits that have ended. A suspicion may still follow one that ended late. */
     private void settle(int replicaId, long executed) {
-        Waiting waiting = seats.get(replicaId);
+        Waiting waiting = replicas.get(replicaId);
         if (hasWaitedLong(replicaId)) {
             waiting.lateAt = now(replicaId);
         }
         waiting.executed = executed;
         waiting.voted.headMap(executed, true).clear();
-        waiting.envelopes.keySet().removeIf(envelope -> facts.seats().isSpent(replicaId, envelope));
+        waiting.envelopes.keySet().removeIf(envelope -> context.view().isSpent(replicaId, envelope));
     }
 
     private boolean hasWaitedLong(int replicaId) {
-        Waiting waiting = seats.get(replicaId);
+        Waiting waiting = replicas.get(replicaId);
         long oldest = Math.min(waiting.changeSince, waiting.startSince);
         for (long since : waiting.voted.values()) {
             oldest = Math.min(oldest, since);
@@ -210,26 +212,24 @@ int replicaId = event.replicaId();
         } else if (message instanceof Message.Stop stop && stop.vote().replica() == replicaId) {
             stops(atMicros, replicaId, stop.vote().slot());
         } else if (message instanceof Message.Ping) {
-            seats.get(replicaId).pingedAt = now(replicaId);
+            replicas.get(replicaId).pingedAt = now(replicaId);
         } else if (message instanceof Message.Suspect suspect) {
             suspects(atMicros, replicaId, new Slot(suspect.membership(), suspect.regency() + 1, 0));
         }
     }
 
-    
-
     private void suspects(long atMicros, int replicaId, Slot wanted) {
         boolean isRepeated = isAtLeast(suspected.get(replicaId), wanted);
-        Waiting waiting = seats.get(replicaId);
+        Waiting waiting = replicas.get(replicaId);
         boolean mayBeCarried = wanted.membership() > waiting.suspectedIn;
         waiting.suspectedIn = Math.max(waiting.suspectedIn, wanted.membership());
         suspected.merge(replicaId, wanted, LeaderTimeoutCheck::later);
-        if (isRepeated || mayBeCarried || !facts.isCorrect(replicaId) || mayTermBeOver(replicaId, wanted)) {
+        if (isRepeated || mayBeCarried || !context.isCorrect(replicaId) || mayTermBeOver(replicaId, wanted)) {
             return;
         }
         boolean hasHint = waiting.unlinked.contains(leaderBefore(wanted))
-                || now(replicaId) - waiting.pingedAt < facts.settings().leaderTimeoutMicros();
-        if (!hasHint && !wasLate(replicaId) && otherSuspicions(replicaId, wanted) <= facts.faultyMax(wanted)) {
+                || now(replicaId) - waiting.pingedAt < context.settings().leaderTimeoutMicros();
+        if (!hasHint && !wasLate(replicaId) && otherSuspicions(replicaId, wanted) <= context.faultyMax(wanted)) {
             findings.add(new Violation(
                     "I19",
                     atMicros,
@@ -245,63 +245,64 @@ int replicaId = event.replicaId();
         boolean isFirstTerm = askedMicros == null
                 || (wanted.membership() > 0
                         && !firstAskedMicros.containsKey(new Slot(wanted.membership(), wanted.regency() - 2, 0)));
-        long beganMicros = askedMicros == null || isFirstTerm ? seats.get(replicaId).runSince : askedMicros[replicaId];
-        return now(replicaId) - beganMicros >= facts.settings().termMicros();
+        long beganMicros =
+                askedMicros == null || isFirstTerm ? replicas.get(replicaId).runSince : askedMicros[replicaId];
+        return now(replicaId) - beganMicros >= context.settings().termMicros();
     }
 
     private long otherSuspicions(int replicaId, Slot wanted) {
-        return facts.voters(wanted).stream()
+        return context.voters(wanted).stream()
                 .filter(other -> other != replicaId)
                 .filter(other ->
-                        isAtLeast(suspected.get(other), wanted) || hasAsked(other, wanted) || !facts.isCorrect(other))
+                        isAtLeast(suspected.get(other), wanted) || hasAsked(other, wanted) || !context.isCorrect(other))
                 .count();
     }
 
     private int leaderBefore(Slot wanted) {
-        return facts.leader(new Slot(wanted.membership(), wanted.regency() - 1, 0));
+        return context.leader(new Slot(wanted.membership(), wanted.regency() - 1, 0));
     }
 
     private boolean wasLate(int replicaId) {
         return hasWaitedLong(replicaId)
-                || now(replicaId) - seats.get(replicaId).lateAt
-                        < facts.settings().leaderTimeoutMicros()
-                || facts.seats().disk(replicaId).refusals() > 0 // what it says now it may have decided long ago
-                || facts.seats().disk(replicaId).failures() > 0;
+                || now(replicaId) - replicas.get(replicaId).lateAt
+                        < context.settings().leaderTimeoutMicros()
+                || context.view().disk(replicaId).refusals() > 0 // The disk may have held the message back.
+                || context.view().disk(replicaId).failures() > 0;
     }
 
     private void votes(int replicaId, Vote vote) {
-        Waiting waiting = seats.get(replicaId);
+        Waiting waiting = replicas.get(replicaId);
         long sequence = vote.slot().sequence();
         if (vote.replica() != replicaId || sequence <= waiting.executed || waiting.voted.containsKey(sequence)) {
-            return; // said again, perhaps
+            return; // It may be a repetition.
         }
         waiting.voted.put(sequence, Math.min(waiting.startSince, now(replicaId)));
         Slot wanted = asked.get(replicaId);
         if (wanted == null || vote.slot().at(0).equals(wanted)) {
-            waiting.startSince = Long.MAX_VALUE; // the regency has started
+            waiting.startSince = Long.MAX_VALUE; // The regency has started.
         }
     }
 
     private void stops(long atMicros, int replicaId, Slot wanted) {
-        if (facts.isHonest(replicaId)) {
+        if (context.isHonest(replicaId)) {
             firstAskedMicros.computeIfAbsent(
                     wanted,
-                    unused -> IntStream.range(0, seats.size())
+                    unused -> IntStream.range(0, replicas.size())
                             .mapToLong(this::now)
                             .toArray());
         }
         Slot before = asked.get(replicaId);
         asked.merge(replicaId, wanted, LeaderTimeoutCheck::later);
-        if ((before != null && later(before, wanted).equals(before)) || !facts.isCorrect(replicaId)) {
-            return; // said again
+        if ((before != null && later(before, wanted).equals(before)) || !context.isCorrect(replicaId)) {
+            return; // It is a repetition.
         }
         int leader = leaderBefore(wanted);
         boolean isOwnAccord = leader != replicaId
                 && !hasAsked(leader, wanted)
-                && others(replicaId, wanted) <= facts.faultyMax(wanted);
-        boolean hasReason = otherSuspicions(replicaId, wanted) + 1 >= facts.quorum(wanted);
+                && others(replicaId, wanted) <= context.faultyMax(wanted);
+        boolean hasReason = otherSuspicions(replicaId, wanted) + 1 >= context.quorum(wanted);
         if (isOwnAccord
-                && facts.isCorrect(leader)
+                && context.isCorrect(leader)
                 && !vacant.containsEntry(wanted.membership(), leader)
                 && !hasReason) {
             findings.add(new Violation(
@@ -312,7 +313,7 @@ int replicaId = event.replicaId();
                     "replica " + replicaId + " leaves replica " + leader + " in " + wanted
                             + " without a quorum of suspicions"));
         }
-        seats.get(replicaId).startSince = now(replicaId);
+        replicas.get(replicaId).startSince = now(replicaId);
     }
 
     private static Slot later(Slot first, Slot second) {
@@ -326,13 +327,13 @@ int replicaId = event.replicaId();
     }
 
     private static boolean isAtLeast(@Nullable Slot highest, Slot wanted) {
-        return highest != null && later(highest, wanted).equals(highest); // or it is in a later membership by now
+        return highest != null && later(highest, wanted).equals(highest); // A later membership counts too.
     }
 
-    /** Faulty replicas may have asked anybody for anything. */
+    /** The number of other voters that have asked for the regency. A faulty replica always counts. */
     private long others(int replicaId, Slot wanted) {
-        return facts.voters(wanted).stream()
-                .filter(other -> other != replicaId && (hasAsked(other, wanted) || !facts.isCorrect(other)))
+        return context.voters(wanted).stream()
+                .filter(other -> other != replicaId && (hasAsked(other, wanted) || !context.isCorrect(other)))
                 .count();
     }
 }

@@ -14,20 +14,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Whether a history could have happened one operation at a time, each at a moment between its call and its return: the search of
- * Wing and Gong (JPDC 1993) with Lowe's memory of what was tried (2017), for each object by itself (P-compositionality, Horn and
- * Kroening, 2015). An operation whose outcome nobody knows may take effect at any time after its call; since that includes the
- * very end, it need not be seen by anybody.
+ * Decides whether a history is linearizable: each operation takes effect at one moment between its call and its return.
+ * This is the search of Wing and Gong (JPDC 1993) with Lowe's memoization (2017), for each object by itself
+ * (P-compositionality, Horn and Kroening, 2015). An operation with an unknown outcome may take effect at any time after
+ * its call, also after all others.
  *
- * @param <S> state of an object; equal states are one
- * @param <I> what is asked
- * @param <O> what is answered
+ * @param <S> the state of an object, with a meaningful {@code equals}
+ * @param <I> the input of an operation
+ * @param <O> the output of an operation
  */
 public final class Linearizability<S, I, O> {
-    /** No answer came. */
+    /** The return time of an operation without a reply. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** What one client asked and was told. */
+    /** One call of a client, with its reply. */
     public record Operation<I, O>(long calledMicros, long returnedMicros, I input, Optional<O> output) {
         public Operation {
             checkArgument(
@@ -38,19 +38,22 @@ public final class Linearizability<S, I, O> {
         }
     }
 
-    /** The object as it is when one operation follows the other. */
+    /** The sequential specification of the object. */
     public interface Sequential<S, I, O> {
         S initial();
 
-        /** The state after; empty if the operation does not answer so, or not yet. With no output given it must be possible at last. */
+        /**
+         * The next state; empty if the operation cannot have this output here. Without an output it must succeed in
+         * some state.
+         */
         Optional<S> step(S state, I input, Optional<O> output);
     }
 
-    /** What the search came to. */
+    /** The result of the search. */
     public enum Verdict {
         LINEARIZABLE,
         NOT_LINEARIZABLE,
-        /** So many orders are possible that the search was given up. */
+        /** The search has reached its limit of steps. */
         UNDECIDED
     }
 
@@ -63,7 +66,7 @@ public final class Linearizability<S, I, O> {
     private final Sequential<S, I, O> object;
     private final List<Operation<I, O>> operations;
     private final List<Event> events = new ArrayList<>();
-    /** The events not taken yet, as a list that forgets and remembers in constant time (Knuth's dancing links). */
+    /** The remaining events, as a list with removal and reinsertion in constant time (Knuth's dancing links). */
     private final int[] next;
 
     private final int[] previous;
@@ -79,7 +82,7 @@ public final class Linearizability<S, I, O> {
             events.add(new Event(i, true, operations.get(i).calledMicros()));
             events.add(new Event(i, false, operations.get(i).returnedMicros()));
         }
-        // where times are equal calls come first: operations that touch overlap
+        // At equal times calls come first, so operations that touch overlap.
         events.sort(Comparator.comparingLong(Event::atMicros).thenComparing(event -> !event.isCall()));
         int end = events.size() + 1;
         next = new int[end + 1];
@@ -142,7 +145,7 @@ public final class Linearizability<S, I, O> {
                 }
             } else if (order.isEmpty()) {
                 return Verdict.NOT_LINEARIZABLE;
-            } else { // it returned and nothing that was called before can be next: the last choice was wrong
+            } else { // An operation has returned and no earlier call can be next, so the last choice was wrong.
                 Taken<S> last = order.pop();
                 done.clear(events.get(last.event() - 1).operation());
                 state = last.stateBefore();

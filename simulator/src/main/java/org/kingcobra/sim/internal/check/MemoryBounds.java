@@ -11,33 +11,31 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I13: what others can make a correct replica keep stays within what the settings allow. Who starts again from the older of its two
- * snapshots has its votes after the newer one as well, until it has come to that again.
+ * I13: other nodes cannot make a correct replica keep more than the settings allow. A replica that restarts from the
+ * older of its two snapshots also keeps its votes after the newer one, until it has reached that one again.
  */
 final class MemoryBounds implements Check {
-    private final RunContext facts;
+    private final RunContext context;
     private final Violations findings;
     private final TreeMap<Integer, Long> stable = new TreeMap<>();
-    /** What was stable before the last start, of those that have not come to it again. */
+    /** The stable sequence before the last start, for each replica that has not reached it again. */
     private final TreeMap<Integer, Long> stableBefore = new TreeMap<>();
 
-    MemoryBounds(RunContext facts, Violations findings) {
-        this.facts = facts;
+    MemoryBounds(RunContext context, Violations findings) {
+        this.context = context;
         this.findings = findings;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Started started) {
-        stableBefore.put(started.replicaId(), stable.getOrDefault(started.replicaId(), 0L));
-    } else if (event instanceof CheckpointStable stable) {
-onCheckpointStable(stable);
-} else if (event instanceof UsageSampled sampled) {
-onUsageSampled(sampled);
-}
-}
-
-
+    public void on(SimEvent event) {
+        if (event instanceof Started started) {
+            stableBefore.put(started.replicaId(), stable.getOrDefault(started.replicaId(), 0L));
+        } else if (event instanceof CheckpointStable stable) {
+            onCheckpointStable(stable);
+        } else if (event instanceof UsageSampled sampled) {
+            onUsageSampled(sampled);
+        }
+    }
 
     private void onCheckpointStable(CheckpointStable event) {
         stable.merge(event.replicaId(), event.sequence(), Math::max);
@@ -45,22 +43,22 @@ onUsageSampled(sampled);
     }
 
     private void onUsageSampled(UsageSampled event) {
-long atMicros = event.atMicros();
-int replicaId = event.replicaId();
-ResourceUsage usage = event.usage();
+        long atMicros = event.atMicros();
+        int replicaId = event.replicaId();
+        ResourceUsage usage = event.usage();
         expect(
                 atMicros,
                 replicaId,
                 "pending envelopes",
                 usage.pendingEnvelopes(),
-                facts.settings().pendingEnvelopesMax());
+                context.settings().pendingEnvelopesMax());
         long snapshots = stableBefore.containsKey(replicaId) ? 2 : 1;
-        expect(atMicros, replicaId, "open sequences", usage.openSequences(), snapshots * facts.openMax());
-        expect(atMicros, replicaId, "states", usage.states(), facts.statesMax());
+        expect(atMicros, replicaId, "open sequences", usage.openSequences(), snapshots * context.openMax());
+        expect(atMicros, replicaId, "states", usage.states(), context.statesMax());
     }
 
     private void expect(long atMicros, int replicaId, String what, long kept, long most) {
-        if (facts.isHonest(replicaId) && kept > most) {
+        if (context.isHonest(replicaId) && kept > most) {
             findings.add(new Violation("I13", atMicros, replicaId, 0, "it keeps " + kept + " " + what + " of " + most));
         }
     }

@@ -18,21 +18,22 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 
 /**
- * The rules of operation numbers (docs/PROTOCOL.md, rule 16), written a second time and as plainly as they read: one
- * entry an operation, nothing ever forgotten. Who has a place is known, since that decides which numbers have expired.
+ * A second, naive implementation of the rules for operation numbers (docs/PROTOCOL.md, rule 16). It keeps one entry for
+ * each operation for ever. It tracks which clients have an entry in the table, because that decides which numbers have
+ * expired.
  */
 final class ModelClientTable {
     /**
-     * An operation that took its number, for ever.
+     * An operation that has used up its number.
      *
-     * @param place among all operations
+     * @param position its index among all executed operations
      */
-    record Taken(RequestedOperation operation, Reply reply, long sequence, long place) {}
+    record Taken(RequestedOperation operation, Reply reply, long sequence, long position) {}
 
     private static final class Window {
         private long floor = 1;
         private long highest;
-        /** The highest number of the key's instances whose place it has inherited. */
+        /** The highest number of the key's instances whose entry it has inherited. */
         private long inherited;
 
         long highestUsed() {
@@ -41,8 +42,8 @@ final class ModelClientTable {
     }
 
     private final ExecutionLimits rules;
-    private final Predicate<ClientId> keepsPlace;
-    /** Silent for longest first. */
+    private final Predicate<ClientId> keepsEntry;
+    /** The least recently active instance comes first. */
     private final LinkedHashMap<ClientInstance, Window> clients = new LinkedHashMap<>();
 
     private final Map<ClientId, Window> replicas = new HashMap<>(); // never iterated
@@ -50,23 +51,23 @@ final class ModelClientTable {
     private long highestForgotten;
     private long takenCount;
 
-    ModelClientTable(ExecutionLimits rules, Predicate<ClientId> keepsPlace) {
-        this.keepsPlace = keepsPlace;
+    ModelClientTable(ExecutionLimits rules, Predicate<ClientId> keepsEntry) {
+        this.keepsEntry = keepsEntry;
         this.rules = rules;
     }
 
-    /** An envelope whose numbers have all expired gets no place for its instance. */
+    /** An envelope whose numbers have all expired gets no entry for its instance. */
     void open(Envelope envelope, boolean isReplica) {
         if (isReplica) {
             replicas.computeIfAbsent(envelope.client(), unused -> new Window());
         } else if (clients.containsKey(envelope.sender()) || envelope.end() > of(envelope).floor) {
-            place(envelope);
+            admit(envelope);
         }
         of(envelope).floor = Math.max(of(envelope).floor, envelope.floor());
     }
 
-    /** A newcomer takes the place of a silent instance if it must. No number that this one may have used counts again. */
-    private void place(Envelope envelope) {
+    /** In a full table a new instance evicts an idle one. All numbers that the evicted one may have used expire. */
+    private void admit(Envelope envelope) {
         Window window = of(envelope);
         if (clients.remove(envelope.sender()) == null) {
             List<ClientInstance> ofKey = instancesOf(envelope.client());
@@ -74,7 +75,7 @@ final class ModelClientTable {
                 window.inherited = requireNonNull(clients.remove(ofKey.get(0))).highestUsed();
             } else if (clients.size() == rules.clientsMax()) {
                 ClientInstance silent = clients.keySet().stream()
-                        .filter(any -> !keepsPlace.test(any.client()))
+                        .filter(any -> !keepsEntry.test(any.client()))
                         .findFirst()
                         .orElseThrow();
                 highestForgotten = Math.max(
@@ -101,7 +102,7 @@ final class ModelClientTable {
         return window;
     }
 
-    /** What the number alone decides; empty if the operation is to be executed. */
+    /** The reply that follows from the number alone; empty if the operation is to be executed. */
     Optional<Reply> answer(Envelope envelope, int index) {
         long number = envelope.firstOperation() + index;
         if (number < of(envelope).floor) {

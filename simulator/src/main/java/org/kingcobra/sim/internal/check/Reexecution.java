@@ -36,11 +36,12 @@ import org.kingcobra.sim.internal.check.Agreement.Divergence;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 
 /**
- * I2, I3 and the replicas' half of I6: executes the group's history once more, in order, by the plain rules of {@link ModelClientTable} and
- * the workload's {@link Model}, and compares every answer. Stops at the first that differs, since all later ones may.
+ * I2, I3 and the replicas' half of I6. It executes the group's history again, with the {@link ModelClientTable} and the
+ * workload's {@link Model}, and compares every reply. It stops at the first difference, since all later replies may
+ * differ too.
  */
 final class Reexecution implements Check, Order {
-    /** The mounts, how many clients are remembered, how it must answer, and what need not have been asked for. */
+    /** The inputs of the re-execution. Envelopes that replicas have signed need no client's request. */
     record Services(
             Set<Integer> tags,
             ExecutionLimits rules,
@@ -63,15 +64,15 @@ final class Reexecution implements Check, Order {
         this.history = history;
         this.services = services;
         this.findings = findings;
-        this.windows = new ModelClientTable(services.rules(), services.clock()::isSeated);
+        this.windows = new ModelClientTable(services.rules(), services.clock()::isMember);
     }
 
-    /** What the operations came to, so far. */
+    /** The results of all operations so far. */
     ModelClientTable windows() {
         return windows;
     }
 
-    /** Whether it still follows the group. */
+    /** Whether no reply has differed yet. */
     boolean isOn() {
         return !stopped;
     }
@@ -82,23 +83,23 @@ final class Reexecution implements Check, Order {
     }
 
     @Override
-    public OptionalLong placeOf(OperationId id, RequestedOperation operation) {
+    public OptionalLong positionOf(OperationId id, RequestedOperation operation) {
         return windows.taken(id)
                 .filter(taken -> taken.operation().equals(operation))
-                .map(taken -> OptionalLong.of(taken.place()))
+                .map(taken -> OptionalLong.of(taken.position()))
                 .orElse(OptionalLong.empty());
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof RunEnded ended) {
+            onRunEnded(ended);
+        }
+    }
 
-private void onExecuted(Executed event) {
+    private void onExecuted(Executed event) {
         for (Executed next : history.takeNext()) {
             if (!stopped) {
                 new OneBatch(next).replay();
@@ -106,7 +107,7 @@ private void onExecuted(Executed event) {
         }
     }
 
-    /** A service that is not deterministic differs from its model as well, but that is not what is wrong with it. */
+    /** A nondeterministic service differs from its model too, but I1 names the cause. */
     private void onRunEnded(RunEnded event) {
         suspicion.filter(unused -> !findings.has("I1")).ifPresent(findings::add);
     }
@@ -121,16 +122,16 @@ private void onExecuted(Executed event) {
         }
     }
 
-    /** One batch on its way. */
+    /** The re-execution of one batch. */
     private final class OneBatch {
         private final Executed event;
-        private final List<EnvelopeReply> told = new ArrayList<>();
-        private int place;
+        private final List<EnvelopeReply> replies = new ArrayList<>();
+        private int nextReply;
         private int command;
 
         OneBatch(Executed event) {
             this.event = event;
-            event.execution().leaves().forEach(answer -> reply(answer.leaf()).ifPresent(told::add));
+            event.execution().leaves().forEach(answer -> reply(answer.leaf()).ifPresent(replies::add));
         }
 
         void replay() {
@@ -153,20 +154,21 @@ private void onExecuted(Executed event) {
                     return;
                 }
             }
-            if (place < told.size()) {
-                EnvelopeReply extra = told.get(place);
+            if (nextReply < replies.size()) {
+                EnvelopeReply extra = replies.get(nextReply);
                 violation("I2", event, executed(extra, 0) + ", which its client has not signed");
             }
         }
 
-        /** Nobody can have used so high a number yet; such an envelope changes nothing. */
+        /** Whether the numbers are possible at this sequence. An envelope with higher ones changes nothing. */
         private boolean isPossible(Envelope envelope) {
             return envelope.end() - 1 <= Limits.operationMax(event.sequence());
         }
 
         private void replay(Envelope envelope) {
-            Optional<EnvelopeReply> reply = place < told.size() ? Optional.of(told.get(place)) : Optional.empty();
-            place++;
+            Optional<EnvelopeReply> reply =
+                    nextReply < replies.size() ? Optional.of(replies.get(nextReply)) : Optional.empty();
+            nextReply++;
             if (reply.isEmpty()) {
                 violation("I6", event, "an envelope of " + envelope.client() + " is ordered and not answered");
             } else if (!reply.get().getClient().equals(envelope.client().key())
@@ -210,7 +212,7 @@ private void onExecuted(Executed event) {
             return end;
         }
 
-        /** Until another change of the membership has taken effect. */
+        /** Whether the command must wait until another change of the membership has taken effect. */
         private boolean isPutOff(RequestedOperation operation, Reply actual) {
             return operation.service() == CoreCommands.TAG && actual.is(CoreStatus.CHANGE_PENDING);
         }
@@ -254,7 +256,7 @@ private void onExecuted(Executed event) {
                     services.model().onTime(services.clock().nowMicros());
                 }
             } catch (InvalidProtocolBufferException e) {
-                // a dishonest client's junk, which moves no clock
+                // A Byzantine client has sent junk, which moves no clock.
             }
         }
 
@@ -264,22 +266,22 @@ private void onExecuted(Executed event) {
                     && !expected.is(CoreStatus.AHEAD)
                     && !expected.is(CoreStatus.CONFLICT);
             if (again) {
-                violation("I3", event, executed(reply, index) + " again, and it came to something else than before");
+                violation("I3", event, executed(reply, index) + " again, with another result");
             } else if (wasTaken) {
-                violation("I3", event, executed(reply, index) + ", which came to " + results(reply, index, expected));
+                violation("I3", event, executed(reply, index) + ", which returned " + results(reply, index, expected));
             } else {
                 violation(
                         "I6",
                         event,
                         operation(reply, index) + " is the first to differ: at replica " + event.replicaId()
-                                + " it came to " + results(reply, index, expected));
+                                + " it returned " + results(reply, index, expected));
             }
         }
 
         private String results(EnvelopeReply reply, int index, Reply expected) {
             OperationResult actual = reply.getResults(index);
             OperationResult right = result(expected);
-            return Divergence.text(actual, right) + " where it should come to " + Divergence.text(right, actual);
+            return Divergence.text(actual, right) + " instead of " + Divergence.text(right, actual);
         }
 
         private String executed(EnvelopeReply reply, int index) {

@@ -23,44 +23,44 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 
 /**
- * What is known of a run beforehand.
+ * The facts about a run that its invariants need.
  *
- * @param replicas seats, spare ones included
- * @param rules how many clients and instances the group remembers
- * @param seats what can be seen of them at any moment
- * @param signedByReplicas envelopes under the key of a replica, which no client needs to have asked for
- * @param isSaidBy whether a replica has signed an answer
- * @param proves whether evidence convinces who has the group's keys alone
+ * @param replicas the number of replicas, with the spare ones
+ * @param limits how many clients and instances the group remembers
+ * @param view the present state of the replicas
+ * @param signedByReplicas reads an envelope that a replica's key has signed
+ * @param isSignedBy whether a replica has signed a reply
+ * @param proves whether evidence convinces an outsider who has only the group's public keys
  * @param first the first membership, with all configurations so far
  */
 public record RunContext(
         int replicas,
         OrderSettings settings,
-        ExecutionLimits rules,
-        ReplicaView seats,
+        ExecutionLimits limits,
+        ReplicaView view,
         Function<ByteString, Optional<Envelope>> signedByReplicas,
-        BiPredicate<Integer, SignedReply> isSaidBy,
+        BiPredicate<Integer, SignedReply> isSignedBy,
         Predicate<Evidence> proves,
         Supplier<Membership> first) {
-    /** How large a file of a replica's log may grow before the next one begins: small, so that there are several. */
+    /** The size of a segment of a replica's log. It is small, so that a run has several. */
     public static final int SEGMENT_BYTES = 1 << 14;
 
     /** A replica's ring of votes: small, so that long runs overwrite it. */
     public static final VoteRing.Capacity RING = new VoteRing.Capacity(4, 1 << 17, 1 << 13);
 
-    /** Whether all is expected of it: it neither misbehaves nor has forgotten what it may have voted. */
+    /** Whether the replica is neither Byzantine nor amnesiac, so that every invariant applies to it. */
     public boolean isCorrect(int replicaId) {
-        return !seats.isFaulty(replicaId);
+        return !view.isFaulty(replicaId);
     }
 
-    /** Whether it runs the library's own code, whatever it has forgotten: what needs no memory is expected of it. */
+    /** Whether the replica runs the library's own code. It may be amnesiac. */
     public boolean isHonest(int replicaId) {
-        return !seats.isByzantine(replicaId);
+        return !view.isByzantine(replicaId);
     }
 
-    /** Whether it is held to what it has said: it runs the library's own code, and knows what its disk has forgotten. */
+    /** Whether the replica is bound by its earlier votes: it is honest, and its disk has lost nothing unnoticed. */
     public boolean isAccountable(int replicaId) {
-        return seats.isAccountable(replicaId);
+        return view.isAccountable(replicaId);
     }
 
     ConfigurationChain chain() {
@@ -72,7 +72,7 @@ public record RunContext(
     }
 
     int leader(Slot slot) {
-        List<Integer> skipped = seats.skipped(slot.membership());
+        List<Integer> skipped = view.skipped(slot.membership());
         List<Integer> eligible = voters(slot).stream()
                 .filter(replicaId -> !skipped.contains(replicaId))
                 .toList();
@@ -88,7 +88,7 @@ public record RunContext(
         return faultyMax(voters(slot));
     }
 
-    /** Q, of which two share a correct replica. */
+    /** Q, the size of a quorum. Any two quorums share a correct replica. */
     int quorum(Slot slot) {
         return (voters(slot).size() + faultyMax(slot)) / 2 + 1;
     }
@@ -98,7 +98,10 @@ public record RunContext(
         return 2L * settings.checkpointInterval() + settings.window();
     }
 
-    /** Everything between the stable checkpoint and the end of the log: each K of L may stand for the longest interval. */
+    /**
+     * The most sequences between the stable checkpoint and the end of the log. Each K of L may stand for the longest
+     * interval.
+     */
     long openMax() {
         long interval = settings.checkpointInterval();
         long batches =
@@ -107,29 +110,32 @@ public record RunContext(
         return openMin() / interval * longest + openMin() % interval;
     }
 
-    /** One for each checkpoint on that way, and the one that it begins with; for others the newest two, and one that each is taking. */
+    /**
+     * The most states that a replica keeps: one for each checkpoint in its log, and the one that the log begins with.
+     * For its peers it keeps the newest two, and one that each peer is downloading.
+     */
     long statesMax() {
         return openMin() / settings.checkpointInterval() + 1 + TransferSettings.snapshotsMax(replicas);
     }
 
-    /** What can be seen of a group's seats at the moment. */
+    /** The present state of a group's replicas. */
     public interface ReplicaView {
-        /** Whether it counts against f: it misbehaves, or has forgotten what it may have voted. */
+        /** Whether the replica counts against f, because it is Byzantine or amnesiac. */
         boolean isFaulty(int replicaId);
 
-        /** Whether it misbehaves, or will. */
+        /** Whether the replica misbehaves at any time of the run. */
         boolean isByzantine(int replicaId);
 
-        /** Whether it neither misbehaves nor has been deceived by its disk about what it has said before. */
+        /** Whether the replica is honest, and its disk has lost no votes unnoticed. */
         boolean isAccountable(int replicaId);
 
-        /** The regency that it is in, as slot 0 of it; none while it is down or takes no part. */
+        /** The replica's regency, as its slot 0; empty while the replica is down or does not vote. */
         Optional<Slot> regency(int replicaId);
 
-        /** Whether it would keep a proposal for a sequence by the leader of its regency, having none. */
+        /** Whether the replica would keep its leader's first proposal for a sequence. */
         boolean keepsProposal(int replicaId, long sequence);
 
-        /** Whether it would judge it at once, too. */
+        /** Whether the replica would also judge that proposal at once. */
         boolean judgesProposal(int replicaId, long sequence);
 
         /** The last sequence of its log, which deferred checkpoints extend; 0 if that cannot be seen. */
@@ -137,10 +143,10 @@ public record RunContext(
             return 0;
         }
 
-        /** What its own clock shows. */
+        /** The time on the replica's own clock. */
         long clockMicros(int replicaId);
 
-        /** Whether nothing of an envelope is left to be executed there. */
+        /** Whether the replica has nothing of an envelope left to execute. */
         boolean isSpent(int replicaId, ByteString envelope);
 
         /** The number of the newest configuration that a client's node knows. */
@@ -153,12 +159,11 @@ public record RunContext(
             return List.of();
         }
 
-        /** The present contents of its files; empty unless its votes wait for them. */
+        /** The present contents of the replica's log; empty unless its votes are durable. */
         default Optional<Recovered> log(int replicaId) {
             return Optional.empty();
         }
 
-        /** Its disk. */
         SimDisk disk(int replicaId);
     }
 }

@@ -30,17 +30,22 @@ public final class ServiceExceptions implements Check {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-for (ServiceFailure failure : executed.execution().failures()) {
-            if (!findings.has(ID) && !isExpected.test(failure.thrown())) {
-                String what = failure.service() + " threw " + failure.thrown() + " during " + failure.during();
-                findings.add(new Violation(
-                        ID, executed.atMicros(), executed.replicaId(), executed.sequence(), what, stack(failure.thrown())));
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            for (ServiceFailure failure : executed.execution().failures()) {
+                if (!findings.has(ID) && !isExpected.test(failure.thrown())) {
+                    String what = failure.service() + " threw " + failure.thrown() + " during " + failure.during();
+                    findings.add(new Violation(
+                            ID,
+                            executed.atMicros(),
+                            executed.replicaId(),
+                            executed.sequence(),
+                            what,
+                            stack(failure.thrown())));
+                }
             }
         }
-}
-}
+    }
 
     /** As {@link Class#isInstance}, by name, because each replica of a test may have loaded the class for itself. */
     public static boolean isOf(Class<? extends Throwable> type, Throwable thrown) {

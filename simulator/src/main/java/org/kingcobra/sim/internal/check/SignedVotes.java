@@ -42,20 +42,20 @@ public final class SignedVotes implements Check {
     private final Consumer<Violation> findings;
     private final Map<Voter, Signed> signed = new HashMap<>(); // never iterated
 
-    /** @param isAccountable whether a seat runs the library's own code, and knows what its disk has forgotten */
+    /** @param isAccountable whether a replica is honest, and its disk has lost no votes unnoticed */
     public SignedVotes(IntPredicate isAccountable, Consumer<Violation> findings) {
         this.isAccountable = isAccountable;
         this.findings = findings;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-onSent(sent.atMicros(), sent.from(), ordering.message());
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+            onSent(sent.atMicros(), sent.from(), ordering.message());
+        }
+    }
 
-private void onSent(long atMicros, int replicaId, Message message) {
+    private void onSent(long atMicros, int replicaId, Message message) {
         if (!isAccountable.test(replicaId)) {
             return;
         }

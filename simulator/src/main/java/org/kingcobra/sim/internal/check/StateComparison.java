@@ -18,8 +18,8 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I1 with the bytes that differ: the whole states of correct replicas at equal sequences. That takes time in proportion to the state, so
- * it is for tests of one service, and looks at one batch of a few.
+ * I1 with the bytes that differ. It compares the whole states of correct replicas at equal sequences. That takes time
+ * in proportion to the state, so only tests of one service use it, and only for some batches.
  */
 public final class StateComparison implements Check {
     private record First(int replicaId, StateImage state) {}
@@ -28,20 +28,20 @@ public final class StateComparison implements Check {
     private final Violations findings;
     private final TreeMap<Long, First> states = new TreeMap<>();
 
-    /** @param everySequences at how many sequences one is compared */
+    /** @param everySequences the distance between two compared sequences */
     public StateComparison(int everySequences, Violations findings) {
         this.everySequences = everySequences;
         this.findings = findings;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-onExecuted(executed);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            onExecuted(executed);
+        }
+    }
 
-private void onExecuted(Executed event) {
+    private void onExecuted(Executed event) {
         if (event.sequence() % everySequences != 0) {
             return;
         }
@@ -59,7 +59,7 @@ private void onExecuted(Executed event) {
         }
     }
 
-    /** Where the first collection that differs does so first. */
+    /** Describes the first difference in the first collection that differs. */
     static Optional<String> between(StateImage one, StateImage other) {
         SortedMap<String, List<Page>> others = other.byCollection();
         for (Map.Entry<String, List<Page>> collection : one.byCollection().entrySet()) {
@@ -76,21 +76,21 @@ private void onExecuted(Executed event) {
         return ByteString.copyFrom(pages.stream().map(Page::bytes).toList());
     }
 
-    /** Two pieces of bytes that should be equal, for people: where they differ first, and what stands there. */
+    /** Describes the first difference between two byte strings, for a report. */
     public static final class Bytes {
         private static final int SHOWN_BYTES = 40;
-        /** Of what is alike before the first difference, where there is too much to show. */
+        /** The number of equal bytes that are shown before the first difference, if the text must be cut. */
         private static final int ALIKE_BYTES = 8;
 
         private Bytes() {}
 
-        /** Where the two differ first, and both from there on. */
+        /** The index of the first difference, and an excerpt of both strings. */
         public static String firstDifference(ByteString one, ByteString other) {
             int at = Arrays.mismatch(one.toByteArray(), other.toByteArray());
             return "byte " + at + " is the first that differs, in " + shown(one, other) + " and " + shown(other, one);
         }
 
-        /** The part of the first that tells it from the second. */
+        /** The excerpt of the first string that differs from the second. */
         static String shown(ByteString bytes, ByteString others) {
             int from = firstShown(Arrays.mismatch(bytes.toByteArray(), others.toByteArray()));
             int to = Math.min(bytes.size(), from + SHOWN_BYTES);

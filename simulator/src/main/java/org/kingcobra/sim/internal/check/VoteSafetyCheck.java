@@ -31,23 +31,24 @@ import org.kingcobra.sim.internal.kernel.ReplicaSet;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I15: what an honest replica signs keeps what it has promised before, in whatever run of its incarnation; the argument for safety
- * (docs/PROTOCOL.md, 11) rests on nothing else. A breach is found when it happens, whether or not the run goes wrong over it.
+ * I15: an honest replica never signs a vote that contradicts an earlier one, in any run of its incarnation. The
+ * argument for safety (docs/PROTOCOL.md, section 11) rests on this alone. A breach is found when it happens, even if it
+ * does no harm in the run.
  */
 final class VoteSafetyCheck implements Check {
-    /** Said once of a slot; what a STOPDATA or a checkpoint says may change. */
+    /** A replica signs each of these once for a slot. The contents of a STOPDATA or a checkpoint may change. */
     private static final Set<SignedKind> BINDING = Sets.immutableEnumSet(
             SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT, SignedKind.STOP, SignedKind.SYNC);
 
     private record Ballot(int replicaId, SignedKind kind, Slot slot) {}
 
     /** @param run how often the replica had started */
-    private record Cast(Digest value, Digest incarnation, long run) {}
+    private record FirstVote(Digest value, Digest incarnation, long run) {}
 
     private record Term(int replicaId, long membership) {}
 
-    private record Vouched(long sequence, Digest incarnation) {
-        Vouched orLater(Vouched other) {
+    private record SignedCheckpoint(long sequence, Digest incarnation) {
+        SignedCheckpoint orLater(SignedCheckpoint other) {
             return other.sequence >= sequence ? other : this;
         }
     }
@@ -58,50 +59,51 @@ final class VoteSafetyCheck implements Check {
         }
     }
 
-    private final RunContext facts;
+    private final RunContext context;
     private final Violations findings;
-    private final Map<Ballot, Cast> ballots = new LinkedHashMap<>();
-    /** Votes that a replica found on its disk, and may lose again: they are older than what it has said since. */
+    private final Map<Ballot, FirstVote> ballots = new LinkedHashMap<>();
+    /** Votes that a replica found on its disk unsynced, and may lose again. They are older than its later votes. */
     private final Map<Ballot, Digest> found = new HashMap<>();
 
-    /** Which incarnation each seat has; none is told of for the first. */
+    /** The incarnation of each replica. The first incarnation has no entry. */
     private final Map<Integer, Digest> incarnations = new HashMap<>();
-    /** How often each seat has started. */
+    /** How often each replica has started. */
     private final Map<Integer, Long> runs = new HashMap<>();
 
     private final Set<Certificate> shown = Sets.newIdentityHashSet(); // never iterated
     private final VoteCounts counts = new VoteCounts();
     /** The highest regency that was asked for. */
     private final Map<Term, Asked> stops = new HashMap<>();
-    /** The last checkpoint that each seat has signed. */
-    private final Map<Integer, Vouched> vouched = new HashMap<>(); // never iterated
+    /** The last checkpoint that each replica has signed. */
+    private final Map<Integer, SignedCheckpoint> checkpoints = new HashMap<>(); // never iterated
     /** The highest regency that an earlier run has led. */
     private final Map<Term, Long> led = new HashMap<>();
 
-    VoteSafetyCheck(RunContext facts, Violations findings) {
-        this.facts = facts;
+    VoteSafetyCheck(RunContext context, Violations findings) {
+        this.context = context;
         this.findings = findings;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-onSent(sent.atMicros(), sent.from(), ordering.message());
-} else if (event instanceof Started started) {
-onStarted(started);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+            onSent(sent.atMicros(), sent.from(), ordering.message());
+        } else if (event instanceof Started started) {
+            onStarted(started);
+        } else if (event instanceof RunEnded ended) {
+            onRunEnded(ended);
+        }
+    }
 
-private void onSent(long atMicros, int replicaId, Message message) {
+    private void onSent(long atMicros, int replicaId, Message message) {
         if (message instanceof Message.Checkpoint checkpoint
                 && checkpoint.vote().replica() == replicaId) {
             long sequence = checkpoint.vote().slot().sequence();
-            vouched.merge(replicaId, new Vouched(sequence, incarnation(replicaId)), Vouched::orLater);
+            checkpoints.merge(
+                    replicaId, new SignedCheckpoint(sequence, incarnation(replicaId)), SignedCheckpoint::orLater);
         }
         if (message instanceof Message.Decided decided
-                && facts.settings().shortcuts().trustsLinks()) {
+                && context.settings().shortcuts().trustsLinks()) {
             shows(atMicros, replicaId, decided.certificate());
         }
         Votes.in(message)
@@ -111,14 +113,14 @@ private void onSent(long atMicros, int replicaId, Message message) {
 
     /** A replica that skips signature checks must still be able to prove each decision. */
     private void shows(long atMicros, int replicaId, Certificate decision) {
-        Membership signers = facts.first().get().numbered(decision.slot().membership());
+        Membership signers = context.first().get().numbered(decision.slot().membership());
         if (shown.add(decision) && !decision.isValid(signers, SignedKind.ACCEPT)) {
             violate(atMicros, replicaId, "it has decided " + decision.slot() + " without Q valid signatures");
         }
     }
 
     private void signed(long atMicros, Vote vote) {
-        Optional<Cast> earlier = put(vote);
+        Optional<FirstVote> earlier = put(vote);
         if (earlier.isEmpty()) {
             remember(vote);
             if (!vote.digest().equals(found.get(ballot(vote)))) {
@@ -129,10 +131,11 @@ private void onSent(long atMicros, int replicaId, Message message) {
         }
     }
 
-    /** What was cast there before, which stays. */
-    private Optional<Cast> put(Vote vote) {
+    /** Records the vote, unless there is an earlier one for its ballot. Returns that earlier one. */
+    private Optional<FirstVote> put(Vote vote) {
         Digest incarnation = incarnation(vote.replica());
-        return Optional.ofNullable(ballots.putIfAbsent(ballot(vote), new Cast(vote.digest(), incarnation, run(vote))));
+        return Optional.ofNullable(
+                ballots.putIfAbsent(ballot(vote), new FirstVote(vote.digest(), incarnation, run(vote))));
     }
 
     private Digest incarnation(int replicaId) {
@@ -175,9 +178,9 @@ private void onSent(long atMicros, int replicaId, Message message) {
     }
 
     private void judge(long atMicros, Vote vote, ReplicaSet byzantine) {
-        int quorum = facts.quorum(vote.slot());
+        int quorum = context.quorum(vote.slot());
         if (vote.kind() == SignedKind.ACCEPT && supporters(vote, byzantine) < quorum) {
-            breaks(atMicros, vote, run(vote), "knows of fewer than a quorum who wrote that");
+            breaks(atMicros, vote, run(vote), "knows of no quorum of WRITEs for that value");
         }
         counts.overruled(vote.slot(), byzantine, quorum)
                 .ifPresent(
@@ -188,49 +191,49 @@ private void onSent(long atMicros, int replicaId, Message message) {
         return kind == SignedKind.WRITE || kind == SignedKind.ACCEPT;
     }
 
-    /** It may know of its own WRITE and of those of faulty replicas when nobody else does. */
+    /** The WRITEs that the replica may know of. They include its own and those of faulty replicas. */
     private int supporters(Vote accept, ReplicaSet byzantine) {
         return counts.writers(accept).with(accept.replica()).or(byzantine).size();
     }
 
     private ReplicaSet byzantine(Slot slot) {
         ReplicaSet byzantine = ReplicaSet.NONE;
-        for (int replicaId : facts.voters(slot)) {
-            byzantine = facts.isCorrect(replicaId) ? byzantine : byzantine.with(replicaId);
+        for (int replicaId : context.voters(slot)) {
+            byzantine = context.isCorrect(replicaId) ? byzantine : byzantine.with(replicaId);
         }
         return byzantine;
     }
 
-    /** What it has said is among what it finds; what it finds it may have signed without having said so. */
+    /** The log must hold each vote that the replica has sent. It may also hold signed votes that were never sent. */
     private void onStarted(Started event) {
-long atMicros = event.atMicros();
-int replicaId = event.replicaId();
-Incarnation incarnation = event.incarnation();
-        Recalled recalled = new Recalled(replicaId);
-        incarnation.records().forEach(entry -> entry.match(recalled));
+        long atMicros = event.atMicros();
+        int replicaId = event.replicaId();
+        Incarnation incarnation = event.incarnation();
+        LogContents contents = new LogContents(replicaId);
+        incarnation.records().forEach(entry -> entry.match(contents));
         long stable =
                 incarnation.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
         long membership = incarnation.roster().membership();
-        if (facts.isCorrect(replicaId) && !incarnation(replicaId).equals(incarnation.nonce())) {
+        if (context.isCorrect(replicaId) && !incarnation(replicaId).equals(incarnation.nonce())) {
             violate(atMicros, replicaId, "it takes itself for amnesiac, and its disk has kept everything");
         }
         incarnations.put(replicaId, incarnation.nonce());
         runs.merge(replicaId, 1L, Long::sum);
-        expectLogged(atMicros, recalled, membership, stable);
-        long known = recalled.decidedSince(stable);
-        Optional.ofNullable(vouched.get(replicaId))
+        expectLogged(atMicros, contents, membership, stable);
+        long known = contents.decidedSince(stable);
+        Optional.ofNullable(checkpoints.get(replicaId))
                 .filter(made -> made.incarnation().equals(incarnation.nonce()) && made.sequence() > known)
                 .ifPresent(made -> violate(
                         atMicros,
                         replicaId,
-                        "it has signed the checkpoint at " + made.sequence() + " and knows what was decided up to "
-                                + known + " alone"));
+                        "it has signed the checkpoint at " + made.sequence() + " and has the decisions only up to "
+                                + known));
         found.keySet().removeIf(ballot -> ballot.replicaId() == replicaId);
-        if (!facts.seats().disk(replicaId).hasFoundAllSynced()) {
-            recalled.votes.forEach((ballot, vote) -> found.put(ballot, vote.digest()));
+        if (!context.view().disk(replicaId).hasFoundAllSynced()) {
+            contents.votes.forEach((ballot, vote) -> found.put(ballot, vote.digest()));
         } else {
-            recalled.votes.values().stream().filter(vote -> put(vote).isEmpty()).forEach(this::remember);
-            recalled.led.forEach((term, regency) -> led.merge(term, regency, Math::max));
+            contents.votes.values().stream().filter(vote -> put(vote).isEmpty()).forEach(this::remember);
+            contents.led.forEach((term, regency) -> led.merge(term, regency, Math::max));
         }
     }
 
@@ -238,39 +241,39 @@ Incarnation incarnation = event.incarnation();
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
             standing.host()
-                    .ifPresent(host -> facts.seats().log(standing.replicaId()).ifPresent(log -> {
-                        Recalled recalled = new Recalled(standing.replicaId());
-                        log.records().forEach(entry -> entry.match(recalled));
+                    .ifPresent(host -> context.view().log(standing.replicaId()).ifPresent(log -> {
+                        LogContents contents = new LogContents(standing.replicaId());
+                        log.records().forEach(entry -> entry.match(contents));
                         expectLogged(
                                 event.atMicros(),
-                                recalled,
+                                contents,
                                 host.membership().id(),
                                 log.cut().sequence());
                     }));
         }
     }
 
-    /** Each WRITE and ACCEPT of this incarnation after a sequence, and its highest STOP, from a membership on. */
-    private void expectLogged(long atMicros, Recalled recalled, long membership, long afterSequence) {
-        int replicaId = recalled.replicaId;
-        ballots.forEach((ballot, cast) -> {
+    /** Demands this incarnation's WRITEs and ACCEPTs after a sequence, and its highest STOP, from a membership on. */
+    private void expectLogged(long atMicros, LogContents contents, long membership, long afterSequence) {
+        int replicaId = contents.replicaId;
+        ballots.forEach((ballot, first) -> {
             boolean isOwn =
-                    ballot.replicaId() == replicaId && cast.incarnation().equals(incarnation(replicaId));
-            if (isOwn && ballot.slot().membership() >= membership && recalled.lacks(ballot, afterSequence)) {
+                    ballot.replicaId() == replicaId && first.incarnation().equals(incarnation(replicaId));
+            if (isOwn && ballot.slot().membership() >= membership && contents.lacks(ballot, afterSequence)) {
                 violate(atMicros, replicaId, "its " + ballot.kind() + " in " + ballot.slot() + " is not in its log");
             }
         });
     }
 
-    /** A replica's records, as it starts. */
-    private static final class Recalled implements LogRecord.Cases<Boolean> {
+    /** The records that a replica finds in its log when it starts. */
+    private static final class LogContents implements LogRecord.Cases<Boolean> {
         private final int replicaId;
         private final Map<Ballot, Vote> votes = new LinkedHashMap<>();
         private final Map<Term, Long> led = new HashMap<>();
         private final Map<Long, Long> stopped = new HashMap<>(); // never iterated
         private final Set<Long> decided = new HashSet<>(); // never iterated
 
-        Recalled(int replicaId) {
+        LogContents(int replicaId) {
             this.replicaId = replicaId;
         }
 
@@ -320,7 +323,7 @@ Incarnation incarnation = event.incarnation();
 
         @Override
         public Boolean executed(LogRecord.Executed entry) {
-            return true; // no promise
+            return true; // It binds the replica to nothing.
         }
 
         @Override
@@ -342,10 +345,10 @@ Incarnation incarnation = event.incarnation();
         violate(atMicros, vote.replica(), breach(vote, why));
     }
 
-    /** One whose disk has kept less than it says knows what it said in this run, and what it needs to know of others. */
+    /** A replica whose disk has lost data unnoticed is still bound by the votes of its present run. */
     private void breaks(long atMicros, Vote vote, long sinceRun, String why) {
         int replicaId = vote.replica();
-        if (facts.isAccountable(replicaId) || (facts.isHonest(replicaId) && sinceRun == run(vote))) {
+        if (context.isAccountable(replicaId) || (context.isHonest(replicaId) && sinceRun == run(vote))) {
             findings.add(new Violation("I15", atMicros, replicaId, 0, breach(vote, why)));
         }
     }
@@ -355,16 +358,16 @@ Incarnation incarnation = event.incarnation();
     }
 
     private void violate(long atMicros, int replicaId, String what) {
-        if (facts.isAccountable(replicaId)) {
+        if (context.isAccountable(replicaId)) {
             findings.add(new Violation("I15", atMicros, replicaId, 0, what));
         }
     }
 
-    /** Who has signed WRITEs and ACCEPTs for what. */
+    /** The signers of WRITEs and ACCEPTs, by slot and value. */
     static final class VoteCounts {
-        private record Place(long membership, long sequence) {
-            static Place of(Slot slot) {
-                return new Place(slot.membership(), slot.sequence());
+        private record Position(long membership, long sequence) {
+            static Position of(Slot slot) {
+                return new Position(slot.membership(), slot.sequence());
             }
         }
 
@@ -384,7 +387,7 @@ Incarnation incarnation = event.incarnation();
             }
         }
 
-        private final Map<Place, List<Count>> counts = new HashMap<>(); // never iterated
+        private final Map<Position, List<Count>> counts = new HashMap<>(); // never iterated
 
         void add(Vote vote) {
             Count count = count(vote);
@@ -396,7 +399,7 @@ Incarnation incarnation = event.incarnation();
         }
 
         private Count count(Vote vote) {
-            List<Count> here = counts.computeIfAbsent(Place.of(vote.slot()), any -> new ArrayList<>(2));
+            List<Count> here = counts.computeIfAbsent(Position.of(vote.slot()), any -> new ArrayList<>(2));
             for (Count count : here) {
                 if (count.isOf(vote)) {
                     return count;
@@ -406,7 +409,7 @@ Incarnation incarnation = event.incarnation();
             return here.get(here.size() - 1);
         }
 
-        /** Who wrote what the vote is for, in its regency. */
+        /** The replicas that have written the vote's value in its regency. */
         ReplicaSet writers(Vote vote) {
             return count(vote).writers;
         }
@@ -416,7 +419,7 @@ Incarnation incarnation = event.incarnation();
          * in a later regency.
          */
         Optional<Long> overruled(Slot slot, ReplicaSet byzantine, int quorum) {
-            List<Count> here = counts.getOrDefault(Place.of(slot), List.of());
+            List<Count> here = counts.getOrDefault(Position.of(slot), List.of());
             if (here.size() > 1) {
                 for (Count decided : here) {
                     if (decided.accepters.or(byzantine).size() >= quorum && isOverruled(decided, here, byzantine)) {

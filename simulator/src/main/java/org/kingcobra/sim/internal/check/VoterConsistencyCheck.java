@@ -23,9 +23,9 @@ import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I18: what every voter must decide alike, whatever it has executed since (docs/PROTOCOL.md, sections 2 and 6). A batch has one
- * verdict at a sequence, and a membership that was ordered at s decides from s+W on. A replica that errs here seldom does harm in the
- * same run, so the rule is checked and not the harm.
+ * I18: all voters decide two things alike, however far they have executed (docs/PROTOCOL.md, sections 2 and 6). A batch
+ * has one verdict at a sequence, and a membership that was ordered at s decides from s+W on. An error here seldom does
+ * harm in the same run, so the rule itself is checked.
  */
 final class VoterConsistencyCheck implements Check {
     private static final Set<SignedKind> ABOUT_A_SEQUENCE =
@@ -33,29 +33,29 @@ final class VoterConsistencyCheck implements Check {
 
     private record Question(long sequence, Digest batch) {}
 
-    private final RunContext facts;
+    private final RunContext context;
     private final Violations findings;
     private final Map<Question, Judged> verdicts = new HashMap<>(); // never iterated
     /** The first sequence of each membership. */
     private final TreeMap<Long, Long> begins = new TreeMap<>(Map.of(0L, 1L));
 
-    VoterConsistencyCheck(RunContext facts, Violations findings) {
-        this.facts = facts;
+    VoterConsistencyCheck(RunContext context, Violations findings) {
+        this.context = context;
         this.findings = findings;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Judged judged) {
-onJudged(judged);
-} else if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-onSent(sent.atMicros(), sent.from(), ordering.message());
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Judged judged) {
+            onJudged(judged);
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+            onSent(sent.atMicros(), sent.from(), ordering.message());
+        }
+    }
 
-private void onJudged(Judged event) {
+    private void onJudged(Judged event) {
         Judged first = verdicts.putIfAbsent(new Question(event.sequence(), event.batch()), event);
         if (first != null && first.verdict() != event.verdict()) {
             add(
@@ -71,7 +71,7 @@ private void onJudged(Judged event) {
     private void onExecuted(Executed event) {
         long newest = Membership.countOf(event.host().newestMembership().id());
         if (newest == begins.lastKey() + 1) {
-            begins.put(newest, event.sequence() + facts.settings().window());
+            begins.put(newest, event.sequence() + context.settings().window());
         }
     }
 
@@ -82,14 +82,14 @@ private void onJudged(Judged event) {
     }
 
     private void check(long atMicros, Vote vote) {
-        if (facts.isHonest(vote.replica()) && !facts.voters(vote.slot()).contains(vote.replica())) {
+        if (context.isHonest(vote.replica()) && !context.voters(vote.slot()).contains(vote.replica())) {
             add(atMicros, vote.replica(), vote.slot().sequence(), "it votes in a configuration where it is no voter");
         }
         long membership = Membership.countOf(vote.slot().membership());
         long sequence = vote.slot().sequence();
         long first = begins.getOrDefault(membership, 0L);
         long end = begins.getOrDefault(membership + 1, Long.MAX_VALUE);
-        if (facts.isCorrect(vote.replica()) && (sequence < first || sequence >= end)) {
+        if (context.isCorrect(vote.replica()) && (sequence < first || sequence >= end)) {
             add(
                     atMicros,
                     vote.replica(),

@@ -19,7 +19,7 @@ import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 
-/** What a dishonest client sends in place of an honest envelope. */
+/** Sends the messages of a Byzantine client, instead of its honest envelopes. */
 final class ByzantineClient {
     private static final int COPIES = 12;
     private static final int OLD_KEPT = 64;
@@ -46,7 +46,7 @@ final class ByzantineClient {
         return current.filter(ClientFaultKind.VANISHING::equals).isPresent();
     }
 
-    /** What it can send again. */
+    /** Keeps an envelope for a later replay. */
     void remember(ByteString envelope) {
         if (old.size() < OLD_KEPT) {
             old.add(envelope);
@@ -60,7 +60,7 @@ final class ByzantineClient {
         return current.isPresent();
     }
 
-    /** Breaks them with these operations, in place of asking for them as honest clients do. */
+    /** Breaks the rules with these operations, instead of sending them as an honest client does. */
     void instead(long ofInstance, long number, List<RequestedOperation> operations) {
         instance = ofInstance;
         ClientFaultKind how = current.orElseThrow();
@@ -72,7 +72,7 @@ final class ByzantineClient {
             case REPLAYING -> replay(signed(number, number, operations));
             case FORGING -> sendToAll(forged(number, operations));
             case GARBAGE -> garble(number, operations);
-            case VANISHING -> {} // nothing leaves it
+            case VANISHING -> {} // It sends nothing.
             case GAPS -> leaveGaps(number, operations);
             case ABSURD_NUMBERS -> {
                 sendToAll(absurd(operations));
@@ -97,7 +97,7 @@ final class ByzantineClient {
         }
     }
 
-    /** The same, and more that is not the same, all at once. */
+    /** Sends copies of one envelope, and further envelopes, all at once. */
     private void flood(long number, List<RequestedOperation> operations) {
         ByteString envelope = signed(number, number, operations);
         for (int copy = 0; copy < COPIES / 2; copy++) {
@@ -113,7 +113,7 @@ final class ByzantineClient {
         }
     }
 
-    /** A body that names a replica, signed with the key at hand. */
+    /** An envelope in the name of a replica, signed with the client's own key. */
     private ByteString forged(long number, List<RequestedOperation> operations) {
         ClientId victim = random().pick(group.identities().genesis().replicas());
         Identity posing = new Identity() {
@@ -155,7 +155,8 @@ final class ByzantineClient {
         boolean isOwnKey = random().below(2) == 0;
         for (int copy = 0; copy < COPIES / 2; copy++) {
 
-            Identity stranger = isOwnKey ? role.identity() : group.identities().keys().identity("stranger");
+            Identity stranger =
+                    isOwnKey ? role.identity() : group.identities().keys().identity("stranger");
             instance = random().nextLong();
             long number = group.freshOperation(stranger.id()) + random().below(GAP_MAX);
             sendToAll(signed(stranger, number, number, operations));
@@ -170,7 +171,7 @@ final class ByzantineClient {
         return signed(first, random().below(2) == 0 ? first : 1, operations);
     }
 
-    /** A read that nobody will ever be able to answer. */
+    /** Sends a read that no replica will ever be able to answer. */
     private void askForTheFuture(RequestedOperation operation) {
         for (int replicaId = 0; replicaId < replicas(); replicaId++) {
             group.send(role.node(), replicaId, new SimMessage.Read(random().nextLong(), Long.MAX_VALUE, operation));
@@ -182,7 +183,8 @@ final class ByzantineClient {
     }
 
     private ByteString signed(Identity who, long first, long floor, List<RequestedOperation> operations) {
-        ByteString bytes = new EnvelopeSigner(group.identities().genesis().groupId(), who, instance).sign(first, floor, operations);
+        ByteString bytes = new EnvelopeSigner(group.identities().genesis().groupId(), who, instance)
+                .sign(first, floor, operations);
         boolean canBeOrdered =
                 first >= 1 && first <= Long.MAX_VALUE - operations.size() && floor >= 1 && floor <= first;
         if (canBeOrdered) {

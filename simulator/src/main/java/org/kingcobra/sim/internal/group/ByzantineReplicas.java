@@ -26,11 +26,11 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Puts faulty replicas into the seats of a group. */
+/** Makes replicas of a group Byzantine. */
 final class ByzantineReplicas {
     private final SimGroup group;
     private final TreeMap<Integer, ByzantineReplica> byzantine = new TreeMap<>();
-    private final TreeMap<Behaviour, Long> told = new TreeMap<>();
+    private final TreeMap<Behaviour, Long> effects = new TreeMap<>();
     private final CollusionPlan plan;
 
     ByzantineReplicas(SimGroup group) {
@@ -39,24 +39,24 @@ final class ByzantineReplicas {
     }
 
     /** How often each behaviour took effect. */
-    SortedMap<Behaviour, Long> told() {
-        return told;
+    SortedMap<Behaviour, Long> effects() {
+        return effects;
     }
 
-    /** The seat behaves like this between two moments; several behaviours compose. */
+    /** Gives the replica a behaviour between two moments. Several behaviours compose. */
     void misbehave(int replicaId, Behaviour behaviour, long fromMicros, long toMicros) {
-        ByzantineReplica faulty = byzantine.computeIfAbsent(replicaId, this::seated);
+        ByzantineReplica faulty = byzantine.computeIfAbsent(replicaId, this::corrupt);
         group.after(fromMicros - group.nowMicros(), () -> faulty.begin(behaviour));
         group.after(toMicros - group.nowMicros(), () -> faulty.end(behaviour));
     }
 
-    private ByzantineReplica seated(int replicaId) {
+    private ByzantineReplica corrupt(int replicaId) {
         ByzantineReplica faulty = new ByzantineReplica(new SimEnvironment(replicaId));
         group.network().tap(replicaId, new ByzantineTap(replicaId, faulty));
         return faulty;
     }
 
-    /** What leaves the node goes through the faulty replica. */
+    /** Passes all messages from and to a node through its Byzantine replica. */
     private final class ByzantineTap implements SimNetwork.Tap<SimMessage> {
         private final int replicaId;
         private final ByzantineReplica faulty;
@@ -105,7 +105,7 @@ final class ByzantineReplicas {
         }
     }
 
-    /** What a faulty replica has at hand. */
+    /** The environment of a Byzantine replica in a simulation. */
     private final class SimEnvironment implements Environment {
         private final int replicaId;
         private final RandomStream random;
@@ -163,10 +163,10 @@ final class ByzantineReplicas {
             return plan;
         }
 
-        /** Through its bytes: what cannot be encoded, or reads otherwise when decoded, is not sent as it is. */
+        /** Encodes and decodes the message first, so that only messages that exist on the wire are sent. */
         @Override
         public void send(int to, Message message) {
-            if (latest.isEmpty() || latest.get() != message) { // else another peer has got the same
+            if (latest.isEmpty() || latest.get() != message) { // A broadcast is encoded only once.
                 latest = Optional.of(message);
                 asRead = MessageCodec.decode(MessageCodec.encode(message)).map(SimMessage.Ordering::new);
             }
@@ -216,7 +216,7 @@ final class ByzantineReplicas {
 
         @Override
         public void misbehaved(Behaviour behaviour) {
-            told.merge(behaviour, 1L, Math::addExact);
+            effects.merge(behaviour, 1L, Math::addExact);
         }
 
         @Override

@@ -13,8 +13,8 @@ import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * Lets a replica tell its clock to the group, as its own client: once a period while there is work, and every so many periods while
- * there is none. It waits for no answer: the next reading is as good as this one.
+ * Sends a replica's clock readings to the group, with the replica as the client. It sends one each period while there
+ * is work, and fewer while there is none. It waits for no reply, because the next reading replaces a lost one.
  */
 final class ClockReporter {
     private static final int IDLE_PERIODS = 10;
@@ -59,11 +59,11 @@ final class ClockReporter {
             idlePeriods = 0;
             hasWorked = false;
             lastReading = clock.nowMicros();
-            tell(node, group.session().epochMicros(lastReading));
+            send(node, group.session().epochMicros(lastReading));
         }
     }
 
-    private void tell(ReplicaNode node, long reading) {
+    private void send(ReplicaNode node, long reading) {
         lastOperation = Math.max(
                 lastOperation + 1, node.host().firstFreeOperation(identity().id()));
         ByteString command = CoreCommands.clockReading(reading);

@@ -100,7 +100,10 @@ final class CostModel {
         nanos.accept(STEP_NANOS * steps);
     }
 
-    /** The bytes that can be many. The price of the frame covers the rest, so no message needs to be encoded. */
+    /**
+     * The size of the message's variable part. The price of the frame covers the rest, so no message needs to be
+     * encoded.
+     */
     private static long payloadBytes(SimMessage message) {
         if (message instanceof SimMessage.Ordering ordering) {
             return payloadBytes(ordering.message());

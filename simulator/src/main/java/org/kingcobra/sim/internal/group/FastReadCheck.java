@@ -42,7 +42,7 @@ final class FastReadCheck {
         }
     }
 
-    /** Why the client must not believe a result now. Answers from several memberships are not judged. */
+    /** The reason why the client must not accept a result now. Answers from several memberships are not judged. */
     Optional<String> objection(GroupSize size) {
         List<Long> marks =
                 first.values().stream().map(ReadMark::accepted).sorted().toList();

@@ -8,22 +8,25 @@ import java.util.function.IntFunction;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.model.Digest;
 
-/** Which seats count against f: those that misbehave, for ever, and those that have forgotten votes, until another incarnation has the seat. */
+/**
+ * The replicas that count against f. A Byzantine replica counts for ever. An amnesiac replica counts until a new
+ * incarnation is a member.
+ */
 final class FaultBudget {
     private final BitSet byzantine = new BitSet();
     private final BitSet replacing = new BitSet();
     /**
-     * The incarnations that have forgotten something, whether or not they have noticed: an incarnation that a crash takes back leaves the seat to the
-     * one before.
+     * The incarnations that have lost votes, whether or not they have noticed. If a crash undoes a new incarnation, the
+     * one before it counts again.
      */
     private final SetMultimap<Integer, Digest> amnesiac = HashMultimap.create(); // never iterated
 
-    /** Of these, those that cannot know. */
+    /** The amnesiac replicas that cannot know of their loss. */
     private final BitSet deceived = new BitSet();
 
     private final IntFunction<Optional<Digest>> durableMember;
 
-    /** @param durableMember the incarnation that has a seat for good */
+    /** @param durableMember the incarnation of a replica whose membership is on its disk */
     FaultBudget(IntFunction<Optional<Digest>> durableMember) {
         this.durableMember = durableMember;
     }
@@ -32,27 +35,27 @@ final class FaultBudget {
         byzantine.set(replicaId);
     }
 
-    /** A seat has no vote from the command that replaces its key until the new key has joined. */
+    /** A replica has no vote from the command that replaces its key until the new key has joined. */
     void setReplacing(int replicaId, boolean isSo) {
         replacing.set(replicaId, isSo);
-        forgets(replicaId, Roster.VACANT); // It counts until its seat is on its disk, too.
+        forgets(replicaId, Roster.VACANT); // It counts until its membership is on its disk.
     }
 
     void forgets(int replicaId, Digest incarnation) {
         amnesiac.put(replicaId, incarnation);
     }
 
-    /** Its disk has kept less than it says; told after {@link #forgets}. */
+    /** Notes that the replica's disk has lost data unnoticed. Call it after {@link #forgets}. */
     void isDeceived(int replicaId) {
         deceived.set(replicaId);
     }
 
-    /** Whether it keeps its promises as far as it can know of them: it neither misbehaves nor was deceived by its disk. */
+    /** Whether the replica is bound by its earlier votes: it is honest, and its disk has lost nothing unnoticed. */
     boolean isAccountable(int replicaId) {
         return !byzantine.get(replicaId) && !(deceived.get(replicaId) && isAmnesiac(replicaId));
     }
 
-    /** Whether it will never be judged, whatever happens. */
+    /** Whether the replica misbehaves at any time of the run. No invariant applies to it. */
     boolean isByzantine(int replicaId) {
         return byzantine.get(replicaId);
     }
@@ -65,18 +68,18 @@ final class FaultBudget {
         if (amnesiac.isEmpty() || !amnesiac.containsKey(replicaId)) {
             return false;
         }
-        Optional<Digest> seated = durableMember.apply(replicaId);
-        if (seated.isEmpty() || amnesiac.containsEntry(replicaId, seated.get())) {
+        Optional<Digest> member = durableMember.apply(replicaId);
+        if (member.isEmpty() || amnesiac.containsEntry(replicaId, member.get())) {
             return true;
         }
         amnesiac.removeAll(replicaId);
-        deceived.clear(replicaId); // what the next incarnation forgets it may know of
+        deceived.clear(replicaId); // The next incarnation may notice its own losses.
         return false;
     }
 
-    int count(int seats) {
+    int count(int replicas) {
         int count = 0;
-        for (int replicaId = 0; replicaId < seats; replicaId++) {
+        for (int replicaId = 0; replicaId < replicas; replicaId++) {
             count += contains(replicaId) ? 1 : 0;
         }
         return count;

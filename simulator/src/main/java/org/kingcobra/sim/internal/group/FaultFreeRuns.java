@@ -13,17 +13,17 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Workload;
 
-/** A run is calm while its links are timely and no replica is faulty. Clients may do anything meanwhile. */
+/** A run is fault-free while its links are timely and no replica is faulty. Clients may do anything meanwhile. */
 public final class FaultFreeRuns {
-    /** That of production. */
+    /** The leader timeout of production. */
     private static final long LEADER_TIMEOUT_MICROS = 1_000_000;
 
     private static final int ENVELOPES_PER_TIMEOUT = 16;
 
-    /** An exponential delay exceeds so many means once in 160,000 times. */
+    /** An exponential delay exceeds this multiple of its mean once in 160,000 times. */
     private static final int MEANS = 12;
 
-   private FaultFreeRuns() {}
+    private FaultFreeRuns() {}
 
     /** The time until the first fault. An operator restarts replicas, and empty folders start at different times, so those runs have none. */
     static FaultFreePeriod period(Scenario scenario, Workload workload) {
@@ -63,11 +63,20 @@ public final class FaultFreeRuns {
                 .withTermMicros(Math.max(2 * timeout, drawn.settings().termMicros()));
         ClientLoad load = drawn.load();
         Deployment deployment = drawn.deployment();
-        return Scenario.builder().replicas(drawn.replicas()).seed(drawn.seed()).workload(drawn.workload()).settings(settings).load(new ClientLoad(
+        return Scenario.builder()
+                .replicas(drawn.replicas())
+                .seed(drawn.seed())
+                .workload(drawn.workload())
+                .settings(settings)
+                .load(new ClientLoad(
                         load.clients(),
                         load.operationsPerClient(),
                         load.operationsPerEnvelope(),
                         timeout / ENVELOPES_PER_TIMEOUT,
-                        load.instances())).healAtMicros(drawn.healAtMicros()).plan(new FaultPlan(faults)).deployment(Deployment.PLAIN.with(deployment.durability()).withClockMicros(deployment.clockMicros())).build();
+                        load.instances()))
+                .healAtMicros(drawn.healAtMicros())
+                .plan(new FaultPlan(faults))
+                .deployment(Deployment.PLAIN.with(deployment.durability()).withClockMicros(deployment.clockMicros()))
+                .build();
     }
 }

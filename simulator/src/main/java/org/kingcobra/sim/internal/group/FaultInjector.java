@@ -23,13 +23,13 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
-/** Does to a group what a plan says, until it is told to heal it. */
+/** Injects the faults of a plan into a group, until {@link #heal} is called. */
 final class FaultInjector {
-    private record Ailment(String what, int replicaId) implements Comparable<Ailment> {
+    private record Condition(String what, int replicaId) implements Comparable<Condition> {
         @Override
-        public int compareTo(Ailment other) {
-            return Comparator.comparing(Ailment::what)
-                    .thenComparing(Ailment::replicaId)
+        public int compareTo(Condition other) {
+            return Comparator.comparing(Condition::what)
+                    .thenComparing(Condition::replicaId)
                     .compare(this, other);
         }
     }
@@ -42,43 +42,43 @@ final class FaultInjector {
     private final List<LinkPolicy> policies = new ArrayList<>();
     private final List<Fault.Clog> clogs = new ArrayList<>();
     private final TreeMap<FaultKind, Long> counts = new TreeMap<>();
-    private final TreeMap<Integer, CrashPoint> ambushes = new TreeMap<>();
-    private final TreeMap<Ailment, Integer> ailments = new TreeMap<>();
+    private final TreeMap<Integer, CrashPoint> crashPoints = new TreeMap<>();
+    private final TreeMap<Condition, Integer> conditions = new TreeMap<>();
     private final Occasions occasions = new Occasions();
-    private final RuntimeSignals hints;
+    private final RuntimeSignals signals;
     private boolean healed;
 
     FaultInjector(SimGroup group, boolean beyondBudget) {
         this.group = group;
         this.beyondBudget = beyondBudget;
         this.byzantine = new ByzantineReplicas(group);
-        this.hints = new RuntimeSignals(group);
+        this.signals = new RuntimeSignals(group);
     }
 
     /** To be called before the group starts. */
     void schedule(List<Fault> faults) {
         faults.forEach(fault -> fault.match(new Scheduling()));
         group.network().setReachability(this::reaches);
-        group.afterSending(this::springAmbush);
+        group.afterSending(this::crashIfPlanned);
     }
 
-    private void springAmbush(int from, SimMessage message) {
-        if (!ambushes.isEmpty() && ambushes.containsKey(from)) {
-            spring(from, occasions.of(message));
+    private void crashIfPlanned(int from, SimMessage message) {
+        if (!crashPoints.isEmpty() && crashPoints.containsKey(from)) {
+            crashAt(from, occasions.of(message));
         }
     }
 
-    private void spring(int replicaId, CrashPoint when) {
-        if (ambushes.remove(replicaId, when) && crash(replicaId, when)) {
+    private void crashAt(int replicaId, CrashPoint when) {
+        if (crashPoints.remove(replicaId, when) && crash(replicaId, when)) {
             count(FaultKind.CRASH);
         }
     }
 
-    /** All faults end, but what Byzantine seats say; a replica that has crashed starts again. */
+    /** Ends all faults except Byzantine behaviour, and restarts each crashed replica. */
     void heal() {
         healed = true;
         group.publish(new Healed(group.nowMicros()));
-        ambushes.clear();
+        crashPoints.clear();
         partitions.clear();
         oneWays.clear();
         policies.clear();
@@ -95,14 +95,14 @@ final class FaultInjector {
         }
     }
 
-    /** How many have begun, by kind; a crash that is to come at some step counts once that step was taken. */
+    /** The number of faults that have begun, by kind. A crash at a protocol step counts once the step was taken. */
     SortedMap<FaultKind, Long> counts() {
         return counts;
     }
 
     /** How often each Byzantine behaviour took effect. */
     SortedMap<Behaviour, Long> behaviours() {
-        return byzantine.told();
+        return byzantine.effects();
     }
 
     private boolean reaches(int from, int to) {
@@ -123,7 +123,7 @@ final class FaultInjector {
 
     private void unclog(Fault.Clog clog) {
         group.network().unclog(clog.from(), clog.to());
-        hints.open(clog.to(), clog.from());
+        signals.open(clog.to(), clog.from());
     }
 
     private void applyPolicies() {
@@ -134,7 +134,7 @@ final class FaultInjector {
         counts.merge(kind, 1L, Math::addExact);
     }
 
-    /** @param begin whether it has had an effect */
+    /** @param begin starts the fault, and returns whether it has had an effect */
     private void at(Fault fault, BooleanSupplier begin) {
         group.after(fault.during().fromMicros(), () -> {
             if (!healed && begin.getAsBoolean()) {
@@ -157,73 +157,74 @@ final class FaultInjector {
         }
     }
 
-    /** Something that ails a seat until the last of the faults that say so has ended. */
-    private void ails(Fault fault, Ailment ailment, Runnable begin, Runnable end) {
+    /** Keeps a replica in a condition until the last of the overlapping faults that cause it has ended. */
+    private void applyDuring(Fault fault, Condition condition, Runnable begin, Runnable end) {
         during(
                 fault,
                 () -> {
-                    ailments.merge(ailment, 1, Math::addExact);
+                    conditions.merge(condition, 1, Math::addExact);
                     begin.run();
                 },
                 () -> {
-                    if (ailments.merge(ailment, -1, Math::addExact) == 0) {
+                    if (conditions.merge(condition, -1, Math::addExact) == 0) {
                         end.run();
                     }
                 });
     }
 
-    /** Where a crash costs a replica its votes, only as many may crash as may be faulty; whether it did. */
+    /** Crashes the replica, and returns whether it did. If a crash loses votes, it needs room in the fault budget. */
     private boolean crash(int replicaId, CrashPoint when) {
-        boolean happens =
+        boolean crashes =
                 !group.replica(replicaId).isCrashed() && (!group.deployment().forgets() || mayBecomeFaulty(replicaId));
-        if (happens) {
+        if (crashes) {
             group.publish(new CrashInjected(group.nowMicros(), replicaId, when));
             group.crash(replicaId);
-            hints.crashed(replicaId);
+            signals.crashed(replicaId);
         }
-        return happens;
+        return crashes;
     }
 
-    private boolean isSeat(int replicaId) {
+    private boolean isReplica(int replicaId) {
         return replicaId < group.replicaCount();
     }
 
-    /** Whether one more seat may be faulty: the budget that keeps faults survivable. */
+    /** Whether the fault budget allows this replica to become faulty. */
     private boolean mayBecomeFaulty(int replicaId) {
         return beyondBudget
                 || group.isFaulty(replicaId)
-                || group.faultySeats() < group.identities().membership().size().f();
+                || group.faultyReplicas()
+                        < group.identities().membership().size().f();
     }
 
     private final class Scheduling implements Fault.Cases<Boolean> {
         @Override
         public Boolean crash(Fault.Crash fault) {
-            if (isSeat(fault.replicaId())) {
-                at(fault, () -> ambush(fault));
+            if (isReplica(fault.replicaId())) {
+                at(fault, () -> planCrash(fault));
             }
             return true;
         }
 
-        private boolean ambush(Fault.Crash fault) {
+        private boolean planCrash(Fault.Crash fault) {
             if (fault.when() == CrashPoint.AT_ONCE) {
                 return FaultInjector.this.crash(fault.replicaId(), fault.when());
             }
-            ambushes.put(fault.replicaId(), fault.when());
+            crashPoints.put(fault.replicaId(), fault.when());
             if (fault.when() == CrashPoint.HANDS_OVER) {
-                hints.handOver(fault.replicaId(), () -> spring(fault.replicaId(), CrashPoint.HANDS_OVER));
+                signals.handOver(fault.replicaId(), () -> crashAt(fault.replicaId(), CrashPoint.HANDS_OVER));
             }
-            return false; // not yet
+            return false; // The crash comes later.
         }
 
         @Override
         public Boolean restart(Fault.Restart fault) {
-            if (isSeat(fault.replicaId())) {
+            if (isReplica(fault.replicaId())) {
                 at(fault, () -> restart(fault.replicaId(), fault.found()));
             }
             return true;
         }
 
-        /** Where the budget does not allow another seat to forget its votes, the disk turns out to have kept them. */
+        /** If the budget does not allow another amnesiac replica, the disk keeps the votes. */
         private boolean restart(int replicaId, DiskOutcome found) {
             if (!group.replica(replicaId).isCrashed()) {
                 return false;
@@ -236,9 +237,13 @@ final class FaultInjector {
 
         @Override
         public Boolean pause(Fault.Pause fault) {
-            if (isSeat(fault.replicaId())) {
+            if (isReplica(fault.replicaId())) {
                 SimClock clock = group.clock(fault.replicaId());
-                ails(fault, new Ailment("paused", fault.replicaId()), () -> pause(fault.replicaId()), clock::resume);
+                applyDuring(
+                        fault,
+                        new Condition("paused", fault.replicaId()),
+                        () -> pause(fault.replicaId()),
+                        clock::resume);
             }
             return true;
         }
@@ -252,9 +257,13 @@ final class FaultInjector {
 
         @Override
         public Boolean skew(Fault.Skew fault) {
-            if (isSeat(fault.replicaId())) {
+            if (isReplica(fault.replicaId())) {
                 SimClock clock = group.clock(fault.replicaId());
-                ails(fault, new Ailment("skewed", fault.replicaId()), () -> skewClock(fault), () -> clock.skew(0, 0));
+                applyDuring(
+                        fault,
+                        new Condition("skewed", fault.replicaId()),
+                        () -> skewClock(fault),
+                        () -> clock.skew(0, 0));
             }
             return true;
         }
@@ -302,7 +311,7 @@ final class FaultInjector {
             group.reach(Mark.MESSAGE_CLOGGED);
             clogs.add(fault);
             group.network().clog(fault.from(), fault.to());
-            hints.close(fault.to(), fault.from());
+            signals.close(fault.to(), fault.from());
         }
 
         private void endClog(Fault.Clog fault) {
@@ -314,10 +323,10 @@ final class FaultInjector {
 
         @Override
         public Boolean disk(Fault.DiskFault fault) {
-            if (isSeat(fault.replicaId())) {
-                ails(
+            if (isReplica(fault.replicaId())) {
+                applyDuring(
                         fault,
-                        new Ailment("disk " + fault.what(), fault.replicaId()),
+                        new Condition("disk " + fault.what(), fault.replicaId()),
                         () -> setDisk(fault, true),
                         () -> setDisk(fault, false));
             }
@@ -333,10 +342,10 @@ final class FaultInjector {
             }
         }
 
-        /** Faulty from the beginning: what it will do is nobody's business to judge. */
+        /** The replica counts as faulty from the start of the run, so no invariant judges it. */
         @Override
         public Boolean byzantine(Fault.Byzantine fault) {
-            if (isSeat(fault.replicaId()) && mayBecomeFaulty(fault.replicaId())) {
+            if (isReplica(fault.replicaId()) && mayBecomeFaulty(fault.replicaId())) {
                 group.setFaulty(fault.replicaId());
                 at(fault, () -> true);
                 byzantine.misbehave(
@@ -350,16 +359,16 @@ final class FaultInjector {
 
         @Override
         public Boolean twins(Fault.Twins fault) {
-            if (isSeat(fault.replicaId()) && mayBecomeFaulty(fault.replicaId())) {
+            if (isReplica(fault.replicaId()) && mayBecomeFaulty(fault.replicaId())) {
                 group.setFaulty(fault.replicaId());
                 at(fault, () -> true);
-                group.after(fault.during().fromMicros(), () -> placeTwins(fault));
+                group.after(fault.during().fromMicros(), () -> startTwins(fault));
             }
             return true;
         }
 
-        private void placeTwins(Fault.Twins fault) {
-            TwinReplica twins = TwinReplica.place(group, rounds(fault.replicaId()));
+        private void startTwins(Fault.Twins fault) {
+            TwinReplica twins = TwinReplica.start(group, rounds(fault.replicaId()));
             TimeSpan during = fault.during();
             if (during.untilMicros() < TimeSpan.EVER_MICROS) {
                 group.after(during.untilMicros() - during.fromMicros(), twins::leave);

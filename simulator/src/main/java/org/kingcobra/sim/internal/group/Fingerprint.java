@@ -17,8 +17,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * Eight bytes that tell a message from others: of which type it is and what it says, the same on every Java machine. No protection
- * against an attacker who wants two messages to look alike; cheap enough for each message that passes.
+ * A hash of eight bytes over a message's type and contents, equal on every JVM. It is cheap enough for each message,
+ * and gives no protection against deliberate collisions.
  */
 final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
@@ -26,7 +26,7 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     private Optional<SimMessage> latest = Optional.empty();
     private long mixed;
 
-    /** Of a message; one at a time. What goes to several peers is read once. */
+    /** The hash of a message. A broadcast is hashed only once. It is not thread-safe. */
     long of(SimMessage message) {
         if (latest.isEmpty() || latest.get() != message) {
             latest = Optional.of(message);
@@ -54,14 +54,14 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
         } else if (message instanceof SimMessage.Read read) {
             mix(3).mix(read.number()).mix(read.minimum()).mix(read.operation().service());
             mix(read.operation().payload());
-        } else if (message instanceof SimMessage.ReadAnswer told) {
-            ReadMark mark = told.answer().mark();
-            mix(4).mix(told.number())
+        } else if (message instanceof SimMessage.ReadAnswer response) {
+            ReadMark mark = response.answer().mark();
+            mix(4).mix(response.number())
                     .mix(mark.membership())
                     .mix(mark.accepted())
                     .mix(mark.executed());
-            mix(told.answer().digest());
-            told.answer().result().ifPresent(this::mix);
+            mix(response.answer().digest());
+            response.answer().result().ifPresent(this::mix);
         }
     }
 
@@ -87,7 +87,7 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
         return mix(beginning(digest));
     }
 
-    /** Its first eight bytes. */
+    /** The first eight bytes of a digest. */
     static long beginning(Digest digest) {
         return digest.bytes().asReadOnlyByteBuffer().getLong();
     }

@@ -32,13 +32,13 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Workload;
 
-/** Who is who in a simulated group, and by which rules: keys, the genesis that they make, and what is signed under which. */
+/** The keys of a simulated group's replicas, clients and authority, with its genesis, membership and limits. */
 final class GroupIdentities {
     /** Small, so that every state has several pages. */
     private static final int PAGE_BYTES = 1024;
 
-    /** So few that a crowd finds out what happens when they are taken. */
-    private static final int SPARE_PLACES = 4;
+    /** The client table has few spare entries, so that a crowd of clients fills it. */
+    private static final int SPARE_CLIENT_ENTRIES = 4;
 
     private static final long REMEMBERED_BYTES_MAX = 256L << 20;
 
@@ -86,7 +86,7 @@ final class GroupIdentities {
                 shape.settings().window(),
                 shape.settings().checkpointInterval(),
                 clients.size() * shape.pace().instances()
-                        + SPARE_PLACES
+                        + SPARE_CLIENT_ENTRIES
                         + 2 * spares
                         + shape.deployment().standbys(),
                 REMEMBERED_BYTES_MAX,
@@ -124,12 +124,12 @@ final class GroupIdentities {
         return identity;
     }
 
-    /** The seat's machine uses this key from its next start. */
+    /** The replica uses this key from its next start. */
     void install(int replicaId, Identity identity) {
         replicas.set(replicaId, identity);
     }
 
-    /** Verifies a replica's chain as a stranger would. Returns whether it is proven and agrees with all others. */
+    /** Verifies a replica's chain as an outsider would. Returns whether it is proven and agrees with all others. */
     boolean learn(ConfigurationChain chain) {
         ConfigurationChain known = membership.chain();
         if (chain.newest().number() > known.newest().number()) {
@@ -149,7 +149,7 @@ final class GroupIdentities {
         return skipped.getOrDefault(membershipId, List.of());
     }
 
-    /** The first one, with all configurations that any replica has reached. */
+    /** The first membership, with all configurations that any replica has reached. */
     Membership membership() {
         return membership;
     }
@@ -162,18 +162,18 @@ final class GroupIdentities {
         return clients.get(number);
     }
 
-    /** What a workload is told of the run. */
+    /** The facts about the run that a workload gets. */
     Setting setting(LongSupplier passedMicros, long clockMicros) {
         List<ClientId> ids = clients.stream().map(Identity::id).toList();
         return new Setting(genesis, ids, signers, keys, passedMicros, clockMicros);
     }
 
-    /** What is an envelope; the answer is the same for all replicas, so it is worked out once. */
+    /** Checks envelopes. The result is the same for all replicas, so they share it. */
     CheckedEnvelopes envelopes() {
         return envelopes;
     }
 
-    /** Of an envelope; invariants ask for it after every batch. */
+    /** The cached digest of an envelope. Invariants need it after every batch. */
     Digest digest(ByteString envelope) {
         return digests.computeIfAbsent(envelope, Digest::of);
     }
@@ -187,14 +187,17 @@ final class GroupIdentities {
     }
 
     /** Whether the replica has signed the answer. */
-    boolean isSaidBy(int replica, SignedReply reply) {
+    boolean isSignedBy(int replica, SignedReply reply) {
         return SignedReplies.verifyAnswer(reply, groupId(), membership.chain().newest(), keys)
                 .toOptional()
                 .filter(signed -> signed.replica() == replica)
                 .isPresent();
     }
 
-    /** An envelope under the key of a replica: what correct ones ask for are commands of the host, and faulty replicas ask for anything. */
+    /**
+     * The envelope, if a replica's key has signed it. Correct replicas sign only core commands; faulty ones sign
+     * anything.
+     */
     Optional<Envelope> signedByReplica(ByteString bytes) {
         return envelopes.check(bytes).toOptional().filter(envelope -> replicaKeys.contains(envelope.client()));
     }

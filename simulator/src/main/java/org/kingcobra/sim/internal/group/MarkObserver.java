@@ -28,7 +28,7 @@ import org.kingcobra.sim.report.Mark;
 
 /** Notes which paths of the protocol a run has taken. */
 final class MarkObserver implements Observer {
-    /** How near in virtual time counts as under way. */
+    /** A crash within this time of a leader change or checkpoint counts as a crash during it. */
     private static final long NEAR_MICROS = 20_000;
 
     private static final Map<Class<? extends Message>, Mark> MARKS = Map.of(
@@ -39,9 +39,9 @@ final class MarkObserver implements Observer {
 
     private final SimGroup group;
     private final long logLength;
-    /** Seats that have said nothing since they started. */
+    /** The replicas that have sent nothing since they started. */
     private final BitSet silent = new BitSet();
-    /** Seats that stand still since their disks take nothing. */
+    /** The replicas that have stalled because their disks accept no writes. */
     private final TreeSet<Integer> stuck = new TreeSet<>();
 
     private boolean healed;
@@ -57,34 +57,32 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Started started) {
-        silent.set(started.replicaId());
-    } else if (event instanceof Sent sent) {
-onSent(sent);
-} else if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof StateHashed hashed) {
-        checkpointAtMicros = hashed.atMicros();
-    } else if (event instanceof Restored restored) {
-onRestored(restored);
-} else if (event instanceof Reported reported) {
-onReported(reported);
-} else if (event instanceof UsageSampled sampled) {
-onUsageSampled(sampled);
-} else if (event instanceof Crashed crashed) {
-onCrashed(crashed);
-} else if (event instanceof Restarted restarted) {
-onRestarted(restarted);
-} else if (event instanceof Healed healedEvent) {
-onHealed(healedEvent);
-}
-}
-
-
+    public void on(SimEvent event) {
+        if (event instanceof Started started) {
+            silent.set(started.replicaId());
+        } else if (event instanceof Sent sent) {
+            onSent(sent);
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof StateHashed hashed) {
+            checkpointAtMicros = hashed.atMicros();
+        } else if (event instanceof Restored restored) {
+            onRestored(restored);
+        } else if (event instanceof Reported reported) {
+            onReported(reported);
+        } else if (event instanceof UsageSampled sampled) {
+            onUsageSampled(sampled);
+        } else if (event instanceof Crashed crashed) {
+            onCrashed(crashed);
+        } else if (event instanceof Restarted restarted) {
+            onRestarted(restarted);
+        } else if (event instanceof Healed healedEvent) {
+            onHealed(healedEvent);
+        }
+    }
 
     private void onSent(Sent event) {
-int from = event.from();
+        int from = event.from();
         boolean isFirst = silent.get(from);
         silent.clear(from);
         if (event.message() instanceof SimMessage.Ordering ordering && !group.isFaulty(from)) {
@@ -95,7 +93,7 @@ int from = event.from();
         }
     }
 
-    /** Before it can have timed out, or have heard others. */
+    /** Handles a STOP that is a replica's first message, so that no timeout and no peer has caused it. */
     private void stopped(Vote first) {
         Slot slot = first.slot();
         int left = group.identities().membership().numbered(slot.membership()).leader(slot.regency() - 1);
@@ -122,7 +120,7 @@ int from = event.from();
     }
 
     private void onExecuted(Executed event) {
-int replicaId = event.replicaId();
+        int replicaId = event.replicaId();
         group.reach(Mark.DECIDED);
         if (!group.isFaulty(replicaId)) {
             group.replica(replicaId).order().ifPresent(this::markTerms);
@@ -161,8 +159,6 @@ int replicaId = event.replicaId();
         }
     }
 
-    
-
     private void onRestored(Restored event) {
         if (!group.isByzantine(event.replicaId())) {
             group.reach(Mark.STATE_TRANSFERRED);
@@ -179,7 +175,7 @@ int replicaId = event.replicaId();
     }
 
     private void onUsageSampled(UsageSampled event) {
-int replicaId = event.replicaId();
+        int replicaId = event.replicaId();
         if (group.replica(replicaId)
                 .order()
                 .filter(order -> order.logEnd() > order.stableSequence() + logLength)
@@ -215,7 +211,7 @@ int replicaId = event.replicaId();
         }
     }
 
-    /** What has crashed starts again then in every run. */
+    /** Healing restarts every crashed replica, so those restarts earn no mark. */
     private void onHealed(Healed event) {
         healed = true;
     }

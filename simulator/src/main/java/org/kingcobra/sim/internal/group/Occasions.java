@@ -6,7 +6,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** What a replica is doing, by what it sends; {@link CrashPoint#AT_ONCE} where that is nothing in particular. */
+/** Maps a sent message to its crash point. Most messages have {@link CrashPoint#AT_ONCE}. */
 final class Occasions implements Message.Visitor {
     private CrashPoint last = CrashPoint.AT_ONCE;
 

@@ -32,13 +32,13 @@ import org.kingcobra.sim.internal.check.ServiceExceptions;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** Tells the invariants what happens in a group, and the group what they find. */
+/** Passes a group's events to its invariants, and their violations back to the group. */
 final class RunChecks implements Observer {
     private final SimGroup group;
     private final Checks checks;
     private final @Nullable Message[] latest;
 
-    /** Promises no speed. */
+    /** Creates checks that demand no speed. */
     RunChecks(SimGroup group) {
         this(group, FaultFreePeriod.NONE);
     }
@@ -46,30 +46,30 @@ final class RunChecks implements Observer {
     RunChecks(SimGroup group, FaultFreePeriod calm) {
         this.group = group;
         this.latest = new Message[group.replicaCount()];
-        RunContext facts = new RunContext(
+        RunContext context = new RunContext(
                 group.replicaCount(),
                 group.settings(),
                 group.identities().rules(),
                 new GroupReplicas(group),
                 group.identities()::signedByReplica,
-                group.identities()::isSaidBy,
+                group.identities()::isSignedBy,
                 group.identities()::proves,
                 group.identities()::membership);
         TreeSet<Integer> tags = new TreeSet<>(List.of(NamedRequest.TAG));
         group.session().mounts().forEach(mount -> tags.add(mount.tag()));
         this.checks = new Checks(
-                facts,
+                context,
                 tags,
                 group.session().model(),
                 (findings, order) -> ImmutableList.<Check>builder()
                         .addAll(group.session().invariants(findings, order))
-                        .add(new FullTerms(facts, calm, findings))
-                        .add(new FairShares(facts, calm, findings))
+                        .add(new FullTerms(context, calm, findings))
+                        .add(new FairShares(context, calm, findings))
                         .add(new ServiceExceptions(group.workload()::expects, findings))
                         .build());
     }
 
-    /** What was found so far. */
+    /** The violations so far. */
     List<Violation> found() {
         return checks.violations();
     }
@@ -95,7 +95,8 @@ final class RunChecks implements Observer {
     public void on(SimEvent event) {
         if (event instanceof Failed failed && !group.isByzantine(failed.replicaId())) {
             long executed = group.replica(failed.replicaId()).executed();
-            group.violate(new Violation("I0", failed.atMicros(), failed.replicaId(), executed, "own bug: " + failed.error()));
+            group.violate(new Violation(
+                    "I0", failed.atMicros(), failed.replicaId(), executed, "library bug: " + failed.error()));
         } else if (isRelevant(event)) {
             checks.on(event);
         }
@@ -103,7 +104,8 @@ final class RunChecks implements Observer {
 
     private boolean isRelevant(SimEvent event) {
         if (event instanceof Sent sent) {
-            return sent.message() instanceof SimMessage.Ordering ordering && isFirstCopy(sent.from(), ordering.message());
+            return sent.message() instanceof SimMessage.Ordering ordering
+                    && isFirstCopy(sent.from(), ordering.message());
         } else if (event instanceof ReceivedFromFaulty received) {
             return group.replica(received.replicaId()).hears();
         } else if (event instanceof Suspected suspicion) { // A corrupted message looks like a fault of its sender.
@@ -120,11 +122,7 @@ final class RunChecks implements Observer {
         return isFirst;
     }
 
-
-    
-
-
-    /** The seats of a group as its invariants see them. */
+    /** The replicas of a group, as its invariants see them. */
     static final class GroupReplicas implements ReplicaView {
         private final SimGroup group;
 

@@ -20,7 +20,7 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** What happens in a run: told to those who watch, and kept as a hash and as what was violated. */
+/** The record of a run. It passes events to the observers, and keeps the trace hash and the violations. */
 final class RunLog {
     private final LongSupplier nowMicros;
     private final TraceHash trace = new TraceHash();
@@ -36,8 +36,6 @@ final class RunLog {
         observers.add(observer);
     }
 
-    
-
     /** Adds the event to the trace, if its kind belongs there, and passes it to all observers. */
     void publish(SimEvent event) {
         trace(event);
@@ -48,22 +46,46 @@ final class RunLog {
 
     private void trace(SimEvent event) {
         if (event instanceof Executed executed) {
-            add(TraceEvent.EXECUTED, executed.replicaId(), executed.sequence(), Fingerprint.beginning(executed.chainHead()));
+            add(
+                    TraceEvent.EXECUTED,
+                    executed.replicaId(),
+                    executed.sequence(),
+                    Fingerprint.beginning(executed.chainHead()));
         } else if (event instanceof Restored restored) {
-            add(TraceEvent.RESTORED, restored.replicaId(), restored.sequence(), Fingerprint.beginning(restored.chainHead()));
+            add(
+                    TraceEvent.RESTORED,
+                    restored.replicaId(),
+                    restored.sequence(),
+                    Fingerprint.beginning(restored.chainHead()));
         } else if (event instanceof Reported reported) {
             Evidence found = reported.evidence();
-            add(TraceEvent.REPORTED, reported.replicaId(), found.accused(), found instanceof Evidence.Equivocation ? 1 : 0);
+            add(
+                    TraceEvent.REPORTED,
+                    reported.replicaId(),
+                    found.accused(),
+                    found instanceof Evidence.Equivocation ? 1 : 0);
         } else if (event instanceof Crashed crashed) {
             add(TraceEvent.CRASHED, crashed.replicaId(), 0, 0);
         } else if (event instanceof Answered answered) {
-            add(TraceEvent.ANSWERED, answered.node(), answered.first().number(), answered.leaf().size());
+            add(
+                    TraceEvent.ANSWERED,
+                    answered.node(),
+                    answered.first().number(),
+                    answered.leaf().size());
             trace.add(answered.leaf());
         } else if (event instanceof Read read) {
-            add(TraceEvent.READ, read.node(), read.askedMicros(), read.reply().result().size());
+            add(
+                    TraceEvent.READ,
+                    read.node(),
+                    read.askedMicros(),
+                    read.reply().result().size());
             trace.add(read.reply().result());
         } else if (event instanceof Blamed blamed) {
-            add(TraceEvent.BLAMED, blamed.node(), blamed.fault().replica(), blamed.fault().isProof() ? 1 : 0);
+            add(
+                    TraceEvent.BLAMED,
+                    blamed.node(),
+                    blamed.fault().replica(),
+                    blamed.fault().isProof() ? 1 : 0);
         }
     }
 
@@ -75,32 +97,16 @@ final class RunLog {
         trace.add(now(), event.code, node, first, second);
     }
 
-    /** Every message on the network, also those that a faulty replica sends. */
+    /** Adds a message on the network to the trace, also one that a faulty replica has sent. */
     void passed(int from, int to, SimMessage message) {
         add(TraceEvent.PASSED, from, to, fingerprint.of(message));
     }
-
-
-
-
-
-
-
-
-
-
 
     void restarts(int replicaId, DiskOutcome found) {
         add(TraceEvent.RESTARTED, replicaId, found.forgetsVotes() ? 1 : 0, 0);
     }
 
-
-
-
-
-
-
-    /** Its words are not hashed: a Java machine may have chosen some of them. */
+    /** Records a violation. Its text is not hashed, because parts of it may depend on the JVM. */
     void violate(Violation violation) {
         violations.add(violation);
         trace.add(violation.atMicros(), TraceEvent.VIOLATED.code, violation.node(), violation.sequence(), 0);
@@ -111,12 +117,12 @@ final class RunLog {
         return violations;
     }
 
-    /** Of everything that has happened; to be asked for once, at the end. */
+    /** The hash of the whole trace. Call it once, at the end. */
     Digest traceHash() {
         return trace.digest();
     }
 
-    /** What a trace tells of; the codes are part of its hash. */
+    /** The kinds of entries in a trace. The codes are part of its hash. */
     enum TraceEvent {
         PASSED(1),
         EXECUTED(2),
@@ -136,7 +142,7 @@ final class RunLog {
         }
     }
 
-    /** A digest over everything that happened in a run, in order: equal runs have equal ones, on every machine. */
+    /** A digest over the entries of a trace, in order. Equal runs have equal digests on every machine. */
     static final class TraceHash {
         private static final int EVENT_BYTES = 5 * Long.BYTES;
         private static final int EVENTS_BUFFERED = 128;
@@ -144,7 +150,7 @@ final class RunLog {
         private final Digest.Hasher hasher = Digest.hasher();
         private final ByteBuffer events = ByteBuffer.allocate(EVENT_BYTES * EVENTS_BUFFERED);
 
-        /** One thing that happened: when, of which kind, to whom, and two numbers that tell it from others of the kind. */
+        /** Adds an entry with its time, kind and node, and two numbers that distinguish it from others of its kind. */
         void add(long atMicros, int kind, int node, long first, long second) {
             if (!events.hasRemaining()) {
                 flush();
@@ -162,7 +168,7 @@ final class RunLog {
             hasher.addSized(bytes);
         }
 
-        /** To be asked for once, at the end. */
+        /** Call it once, at the end. */
         Digest digest() {
             flush();
             return hasher.digest();

@@ -6,10 +6,10 @@ import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.sim.check.SimEvent.LinkClosed;
 import org.kingcobra.sim.random.RandomStream;
 
-/** What a shell reports to its replica besides messages: closed links and planned stops. */
+/** The signals that the runtime gives a replica besides messages: closed links and planned stops. */
 final class RuntimeSignals {
-    /** How often a stopping shell looks whether its replica has handed over, in a leader timeout. */
-    private static final int LOOKS = 100;
+    /** How often in a leader timeout a stopping runtime polls whether its replica has handed over. */
+    private static final int POLLS = 100;
 
     private final SimGroup group;
     private final RandomStream random;
@@ -35,13 +35,13 @@ final class RuntimeSignals {
     void close(int replicaId, int peer) {
         if (isWatched(replicaId, peer)) {
             group.publish(new LinkClosed(group.nowMicros(), replicaId, peer));
-            group.replica(replicaId).happen((node, now) -> node.unlinked(peer, now));
+            group.replica(replicaId).handle((node, now) -> node.unlinked(peer, now));
         }
     }
 
     void open(int replicaId, int peer) {
         if (isWatched(replicaId, peer)) {
-            group.replica(replicaId).happen((node, now) -> node.linked(peer, now));
+            group.replica(replicaId).handle((node, now) -> node.linked(peer, now));
         }
     }
 
@@ -51,12 +51,12 @@ final class RuntimeSignals {
 
     /** Runs the stop once the replica has handed over, or after a leader timeout. */
     void handOver(int replicaId, Runnable stop) {
-        group.replica(replicaId).happen(ReplicaNode::handOver);
-        awaitHandover(replicaId, stop, LOOKS);
+        group.replica(replicaId).handle(ReplicaNode::handOver);
+        awaitHandover(replicaId, stop, POLLS);
     }
 
-    private void awaitHandover(int replicaId, Runnable stop, int looks) {
-        if (looks == 0
+    private void awaitHandover(int replicaId, Runnable stop, int polls) {
+        if (polls == 0
                 || group.replica(replicaId)
                         .order()
                         .map(OrderingReplica::hasHandedOver)
@@ -64,7 +64,7 @@ final class RuntimeSignals {
             stop.run();
         } else {
             group.after(
-                    group.settings().leaderTimeoutMicros() / LOOKS, () -> awaitHandover(replicaId, stop, looks - 1));
+                    group.settings().leaderTimeoutMicros() / POLLS, () -> awaitHandover(replicaId, stop, polls - 1));
         }
     }
 }

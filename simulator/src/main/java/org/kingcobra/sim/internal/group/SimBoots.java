@@ -30,7 +30,7 @@ final class SimBoots {
     private final RandomStream random;
     private final TreeMap<Integer, BootRecord> records = new TreeMap<>();
 
-    /** Of the running machines that wait for their verdict. */
+    /** The polls of the running machines that wait for their verdict. */
     private final TreeMap<Integer, BootPoll> polls = new TreeMap<>();
 
     private final BitSet hadFirstBoot = new BitSet();

@@ -52,9 +52,9 @@ import org.kingcobra.sim.workload.Actor;
 final class SimClient {
 
     /**
-     * Who it is.
+     * The client's identity and program.
      *
-     * @param node of the network
+     * @param node its number on the network
      */
     record Role(int node, Identity identity, Actor actor, RandomStream random) {
         ClientId id() {
@@ -62,22 +62,22 @@ final class SimClient {
         }
     }
 
-    /** Of what is kept of answered envelopes. */
+    /** The limit for the answered envelopes that the core keeps. */
     private static final long PAST_BYTES_MAX = 1 << 20;
 
-    /** Where several instances run, one of them restarts before one question in this many. */
+    /** If several instances run, one of them restarts before one request in this many. */
     private static final int ONE_IN_RESTARTS = 3;
 
     private static final int ENVELOPE_OPERATIONS_MAX = 1_024;
     private static final int ENVELOPE_BYTES_MAX = 256 << 10;
 
-    /** So far away that a run is over: what is unanswered then is a violation. */
+    /** A deadline beyond the end of any run. An operation that is unanswered at the end is a violation. */
     private static final long NEVER_MICROS = Long.MAX_VALUE / 4;
 
-    /** What the actor has asked for at one time, and what was answered so far. */
+    /** The operations that the actor has sent together, with the replies so far. */
     private static final class Question {
         private final List<Optional<Reply>> replies;
-        /** Whether the actor hears of the answers: not of a read, or of what is asked once more. */
+        /** Whether the actor gets the replies. It gets none for a read or for the final request. */
         private final boolean isHeard;
 
         Question(int operations, boolean isHeard) {
@@ -99,12 +99,12 @@ final class SimClient {
     private final SimGroup group;
     private final Role role;
     private final ClientPace pace;
-private final Runnable onDone;
-    private final ByzantineClient mischief;
+    private final Runnable onDone;
+    private final ByzantineClient byzantine;
 
     private final TopicReceiver events;
     private final FastReadCheck readAnswers = new FastReadCheck();
-    /** In the order in which they were asked, which is that in which the actor hears the answers. */
+    /** The open requests in the order of sending, which is also the order in which the actor gets the replies. */
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
 
     private final List<ClientCore<Caller>> cores = new ArrayList<>();
@@ -117,9 +117,9 @@ private final Runnable onDone;
     private final Set<Integer> unlinked = new TreeSet<>();
 
     /** The configurations that this client has verified. */
-private ConfigurationChain chain;
+    private ConfigurationChain chain;
 
-private List<RequestedOperation> latest = List.of();
+    private List<RequestedOperation> latest = List.of();
     private Optional<OpenRead> reading = Optional.empty();
     private long wakeAtMicros = Long.MAX_VALUE;
     private boolean thinking;
@@ -128,13 +128,13 @@ private List<RequestedOperation> latest = List.of();
     private boolean isHeldBack;
 
     /** @param onDone is called when the run need not wait for this client any more */
-SimClient(SimGroup group, Role role, ClientPace pace, Runnable onDone) {
-this.onDone = onDone;
-this.chain = ConfigurationChain.of(group.identities().genesis());
+    SimClient(SimGroup group, Role role, ClientPace pace, Runnable onDone) {
+        this.onDone = onDone;
+        this.chain = ConfigurationChain.of(group.identities().genesis());
         this.group = group;
         this.role = role;
         this.pace = pace;
-        this.mischief = new ByzantineClient(group, role);
+        this.byzantine = new ByzantineClient(group, role);
 
         this.events = new TopicReceiver(() -> ReplyCollector.ofEvents(this::configuration, this::verify));
         this.turns = group.random("instances of " + role.node());
@@ -157,7 +157,7 @@ this.chain = ConfigurationChain.of(group.identities().genesis());
         return new ClientCore<>(new Outside(), settings, role.identity(), turns.nextLong(), 1);
     }
 
-    /** What the core asks for. */
+    /** The environment of the client's core. */
     private final class Outside implements ClientCore.ClientIo<Caller> {
         @Override
         public Genesis genesis() {
@@ -210,10 +210,11 @@ this.chain = ConfigurationChain.of(group.identities().genesis());
     }
 
     private Decoded<Verified> verify(SignedReply reply) {
-return SignedReplies.verifyAnswer(reply, chain.groupId(), chain.newest(), group.identities().keys());
-}
+        return SignedReplies.verifyAnswer(
+                reply, chain.groupId(), chain.newest(), group.identities().keys());
+    }
 
-int node() {
+    int node() {
         return role.node();
     }
 
@@ -231,12 +232,12 @@ int node() {
         unlinked.remove(replica);
     }
 
-    /** Whether it is to hear the events of a topic. */
+    /** Whether the client subscribes to a topic. */
     boolean listensTo(String topic) {
         return role.actor().listensTo(topic);
     }
 
-    /** Whether nothing of it is to be waited for. */
+    /** Whether the run need not wait for this client. */
     boolean isDone() {
         return !honest || (role.actor().isDone() && questions.isEmpty() && reading.isEmpty());
     }
@@ -253,7 +254,7 @@ int node() {
                 .orElse(new Unanswered(role.node(), cores.get(0).nextNumber(), group.nowMicros())));
     }
 
-    /** Begins, or goes on, to ask. One question may wait while as many envelopes as it may send are in flight. */
+    /** Starts or continues sending. One request may be queued while the limit of envelopes is in flight. */
     void start() {
         if (!thinking && !isHeldBack && !role.actor().isDone() && questions.size() <= pace.envelopesInFlight()) {
             thinking = true;
@@ -270,20 +271,20 @@ int node() {
         isHeldBack = isSo;
     }
 
-    /** To be called before it starts: it will not always keep to the rules, so nothing of it is to be waited for. */
+    /** Marks the client as Byzantine, so that the run does not wait for it. Call it before the client starts. */
     void turnDishonest() {
         honest = false;
         onDone.run();
     }
 
-    /** Keeps to the rules no longer, or again. */
+    /** Begins a kind of misbehaviour, or ends it if the argument is empty. */
     void misbehave(Optional<ClientFaultKind> how) {
         check(!honest, "client %s is honest", role.node());
-        mischief.begin(how);
+        byzantine.begin(how);
         start();
     }
 
-    /** Asks for what it has asked for last once more, as another operation, and waits for that. */
+    /** Sends a final request with new operation numbers, and waits for its reply. */
     void askOnceMore() {
         if (honest && !latest.isEmpty()) {
             ask(role.actor().farewell(latest), false);
@@ -292,14 +293,14 @@ int node() {
 
     private void ask() {
         thinking = false;
-        if (role.actor().restarts()) { // replicas may answer, and nobody listens
+        if (role.actor().restarts()) { // Replies to the old instances are ignored.
             questions.clear();
             reading = Optional.empty();
             cores.replaceAll(ended -> newCore());
         } else if (cores.size() > 1 && turns.below(ONE_IN_RESTARTS) == 0) {
             restart(turns.below(cores.size()));
         }
-        Optional<RequestedOperation> question = reading.isPresent() || mischief.hasVanished()
+        Optional<RequestedOperation> question = reading.isPresent() || byzantine.hasVanished()
                 ? Optional.empty()
                 : role.actor().question();
         if (question.isPresent()) {
@@ -312,14 +313,14 @@ int node() {
         }
         List<RequestedOperation> operations = role.actor().next();
         if (operations.isEmpty()) {
-            endIfDone(); // a restart may have dropped its last operations
-            return; // an answer will tell it how to go on
+            endIfDone(); // A restart may have dropped its last operations.
+            return; // The next reply lets the actor continue.
         }
         latest = operations;
-        if (mischief.isOn()) { // nobody answers: it goes on by itself, and its actor hears no more
+        if (byzantine.isOn()) { // No reply will come, so the client continues by itself and its actor gets no more.
             isDeaf = true;
             ClientCore<Caller> core = turns.pick(cores);
-            mischief.instead(core.instance().id(), core.leaveOut(operations.size()), operations);
+            byzantine.instead(core.instance().id(), core.leaveOut(operations.size()), operations);
             group.after(role.random().exponential(pace.thinkMeanMicros()), this::start);
         } else {
             ask(operations, true);
@@ -337,7 +338,7 @@ int node() {
         if (isBusy) {
             group.reach(Mark.INSTANCE_KILLED);
         }
-        tellActor();
+        deliverReplies();
     }
 
     private void ask(List<RequestedOperation> operations, boolean isHeard) {
@@ -378,7 +379,7 @@ int node() {
     private void perform(ClientInstance sender, ClientEffect<Caller> effect) {
         if (effect instanceof ClientEffect.Send<Caller> send) {
             ByteString bytes = send.envelope();
-            mischief.remember(bytes);
+            byzantine.remember(bytes);
             Envelope envelope = new Envelope(
                     bytes, Digest.of(bytes), sender, send.firstOperation(), send.floor(), send.operations());
             group.publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
@@ -392,7 +393,10 @@ int node() {
             readAnswers.asked(read.number());
             group.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
         } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
-            readAnswers.objection(configuration().size()).ifPresent(why -> group.violate(new Violation("I7", group.nowMicros(), node(), 0, "it believes a fast read, but " + why)));
+            readAnswers
+                    .objection(configuration().size())
+                    .ifPresent(why -> group.violate(
+                            new Violation("I7", group.nowMicros(), node(), 0, "it believes a fast read, but " + why)));
             endRead(read.reply());
             start();
             endIfDone();
@@ -400,28 +404,27 @@ int node() {
             believe(answered);
         } else if (effect instanceof ClientEffect.Blame<Caller> blame && honest) {
             group.publish(new Blamed(group.nowMicros(), role.node(), blame.fault()));
-        } // nobody is to blame for what could be nonsense from a link, and what is undecided stays unanswered
+        } // An unreadable reply may be a link's fault, and an undecided operation stays unanswered.
     }
 
     private void endRead(Reply reply) {
         reading.filter(read -> !reply.is(CoreStatus.RESULT_FORGOTTEN) && !reply.is(CoreStatus.CONFLICT))
-                .ifPresent(read ->
-                        {
-group.reach(Mark.READ_FAST);
-group.publish(new Read(node(), read.sinceMicros(), group.nowMicros(), read.query(), reply));
-});
+                .ifPresent(read -> {
+                    group.reach(Mark.READ_FAST);
+                    group.publish(new Read(node(), read.sinceMicros(), group.nowMicros(), read.query(), reply));
+                });
         reading = Optional.empty();
     }
 
     private void send(ByteString envelope) {
         SimMessage request = new SimMessage.Request(envelope);
-        if (!mischief.hasVanished()) {
+        if (!byzantine.hasVanished()) {
             configuration().voters().forEach(replicaId -> group.send(role.node(), replicaId, request));
         }
     }
 
     private void send(int replica, ByteString envelope) {
-        if (!mischief.hasVanished()) {
+        if (!byzantine.hasVanished()) {
             group.send(node(), replica, new SimMessage.Request(envelope));
         }
     }
@@ -431,7 +434,7 @@ group.publish(new Read(node(), read.sinceMicros(), group.nowMicros(), read.query
         if (message instanceof SimMessage.Transfer transfer
                 && transfer.message() instanceof TransferMessage.FoundLinks links) {
             chain = chain.extendedBy(links.page(), group.identities().keys());
-group.machines().verifyLearnt(node(), chain);
+            group.machines().verifyLearnt(node(), chain);
             cores.forEach(core -> core.flush(group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
@@ -453,9 +456,9 @@ group.machines().verifyLearnt(node(), chain);
     /** A reply goes to the instance that it names, as on that instance's connection. One that has ended gets nothing. */
     private void route(int from, SignedReply reply) {
         for (ClientCore<Caller> core : cores) {
-            Optional<EnvelopeAnswer> told = core.parse(reply.getLeaf()).filter(any -> any.isTo(core.instance()));
-            if (told.isPresent()) {
-                receive(core, from, reply, told.get());
+            Optional<EnvelopeAnswer> answer = core.parse(reply.getLeaf()).filter(any -> any.isTo(core.instance()));
+            if (answer.isPresent()) {
+                receive(core, from, reply, answer.get());
                 return;
             }
         }
@@ -469,10 +472,11 @@ group.machines().verifyLearnt(node(), chain);
         });
     }
 
-    private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer told) {
-        long first = told.firstOperation();
-        if (honest && !told.settlesNothing() && core.remembers(first)) {
-            group.publish(new ReplyReceived(group.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
+    private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer answer) {
+        long first = answer.firstOperation();
+        if (honest && !answer.settlesNothing() && core.remembers(first)) {
+            group.publish(new ReplyReceived(
+                    group.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
         }
         core.receive(from, reply, group.nowMicros());
         perform();
@@ -480,13 +484,14 @@ group.machines().verifyLearnt(node(), chain);
 
     private void believe(ClientEffect.Answered<Caller> answered) {
         if (answered.replies().stream().anyMatch(reply -> reply.is(CoreStatus.EXPIRED))) {
-            isDeaf = true; // a crowd took its place, and it will never know: the shipped client says so by an exception
+            isDeaf = true; // A crowd has evicted it, so the outcome is unknown. The shipped client throws here.
             turnDishonest();
             return;
         }
         if (honest) {
 
-            group.publish(new Answered(group.nowMicros(), role.node(), answered.first(), answered.replies(), answered.leaf()));
+            group.publish(new Answered(
+                    group.nowMicros(), role.node(), answered.first(), answered.replies(), answered.leaf()));
         }
         for (int i = 0; i < answered.callers().size(); i++) {
             Caller caller = answered.callers().get(i);
@@ -500,7 +505,7 @@ group.machines().verifyLearnt(node(), chain);
                 caller.question().replies.set(caller.index(), Optional.of(reply));
             }
         }
-        tellActor();
+        deliverReplies();
         start();
         endIfDone();
     }
@@ -511,7 +516,7 @@ group.machines().verifyLearnt(node(), chain);
         }
     }
 
-    private void tellActor() {
+    private void deliverReplies() {
         while (!questions.isEmpty() && questions.element().isAnswered()) {
             Question answered = questions.remove();
             if (answered.isHeard && !isDeaf) {

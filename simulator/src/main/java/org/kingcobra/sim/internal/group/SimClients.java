@@ -60,8 +60,8 @@ final class SimClients {
         return notDone.isEmpty();
     }
 
-    /** The first honest client asks once more. */
-    void wantMore() {
+    /** Lets the first honest client send a final request. */
+    void sendFinalRequest() {
         for (SimClient client : clients) {
             client.askOnceMore();
             if (!client.isDone()) {

@@ -38,9 +38,9 @@ import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Workload;
 
-/** A group of replicas and clients in virtual time; what happens is a function of the seed and of what is done to it. */
+/** A group of replicas and clients in virtual time. A run depends only on the seed and on the injected faults. */
 final class SimGroup {
-    /** What is run. */
+    /** The size, workload and settings of a group. */
     record Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings, Deployment deployment) {
         Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings) {
             this(replicas, workload, pace, settings, Deployment.PLAIN);
@@ -94,7 +94,7 @@ final class SimGroup {
         network.attach((from, message) -> replicas.get(replicaId).offer(() -> receive(from, replicaId, message)));
     }
 
-    /** A second replica for a seat, with the same key and a disk of its own. */
+    /** A second replica with the same id and key, and a disk of its own. */
     SimReplica twin(int replicaId) {
         return new SimReplica(this, replicaId, newDisk("twin disk " + replicaId));
     }
@@ -116,13 +116,13 @@ final class SimGroup {
         replicas.get(replicaId).receive(from, message);
     }
 
-    /** Starts a seat's replica with its folder as it is, as soon as the machine does not stand still. */
+    /** Starts a replica with its folder as it is, as soon as its machine is not paused. */
     void startReplica(int replicaId) {
         clocks.get(replicaId).run(() -> guard(replicaId, replicas.get(replicaId), replicas.get(replicaId)::start));
     }
 
-    /** Lets what sits in a seat do something; an own bug stops it, whatever the caller. */
-    @SuppressWarnings("IllegalCatch") // whatever a replica's code throws stops that replica, and is to be replayed
+    /** Runs an action of a replica. Any exception stops that replica, and does not reach the caller. */
+    @SuppressWarnings("IllegalCatch") // Any exception stops only that replica, and the run must go on.
     void guard(int replicaId, SimReplica replica, Runnable action) {
         try {
             action.run();
@@ -161,7 +161,7 @@ final class SimGroup {
         log.observe(observer);
     }
 
-    /** What is done as soon as somebody has said something, while it is on its way. */
+    /** Sets a listener that is called for each sent message, before the message enters the network. */
     void afterSending(BiConsumer<Integer, SimMessage> listener) {
         afterSending = listener;
     }
@@ -177,13 +177,13 @@ final class SimGroup {
         clients.start(this);
     }
 
-    /** Starts everything and runs until all clients are done, or virtual time is over; whether they are. */
+    /** Starts all nodes, and runs until all clients are done or the time is reached. Returns whether they are done. */
     boolean run(long untilMicros) {
         start();
         return runOn(untilMicros);
     }
 
-    /** Goes on. */
+    /** As {@link #run}, for a group that has started. */
     boolean runOn(long untilMicros) {
         boolean more = true;
         while (more && !isDone()) {
@@ -197,12 +197,12 @@ final class SimGroup {
         return clients.areDone();
     }
 
-    /** Somebody wants something, however much was done before: the first client that is honest. */
-    void wantMore() {
-        clients.wantMore();
+    /** Lets the first honest client send a final request, which shows that the group is still live. */
+    void sendFinalRequest() {
+        clients.sendFinalRequest();
     }
 
-    /** Lets virtual time pass, whatever clients do. */
+    /** Runs until this virtual time, whether or not the clients are done. */
     void settle(long untilMicros) {
         boolean more = true;
         while (more) {
@@ -232,7 +232,7 @@ final class SimGroup {
         return clocks.get(replicaId);
     }
 
-    /** A number that nobody else knows, for a replica that starts. */
+    /** A random number for a replica that starts. */
     long chance(int replicaId) {
         return chances.get(replicaId).nextLong();
     }
@@ -249,12 +249,12 @@ final class SimGroup {
         return RandomStream.named(seed, name);
     }
 
-    /** From now on the seat counts against f: nothing is asked of it any more. */
+    /** Marks the replica as Byzantine. It counts against f, and no invariant judges it. */
     void setFaulty(int replicaId) {
         faulty.setByzantine(replicaId);
     }
 
-    /** The seat counts against f until another incarnation has it for good. */
+    /** The replica counts against f until a new incarnation is a durable member. */
     void setAmnesiac(int replicaId) {
         faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
     }
@@ -271,7 +271,7 @@ final class SimGroup {
         return faulty.contains(replicaId);
     }
 
-    int faultySeats() {
+    int faultyReplicas() {
         return faulty.count(shape.replicas());
     }
 
@@ -288,8 +288,8 @@ final class SimGroup {
     }
 
     /**
-     * Starts a crashed seat with what is on its disk. One that may have forgotten votes counts against f until it is seated anew for
-     * good; where the deployment forgets them it does so from its crash on.
+     * Restarts a crashed replica from its disk. If it may have lost votes, it counts against f until a new incarnation
+     * is a durable member. Without durable votes it counts from its crash on.
      */
     void restart(int replicaId, DiskOutcome found) {
         if (!replicas.get(replicaId).isCrashed() || !machines.isOn(replicaId)) {
@@ -310,7 +310,7 @@ final class SimGroup {
         publish(new Restarted(nowMicros(), replicaId, found));
     }
 
-    /** Whether the seat will never be judged, whatever happens. */
+    /** Whether the replica misbehaves at any time of the run. */
     boolean isByzantine(int replicaId) {
         return faulty.isByzantine(replicaId);
     }
@@ -383,7 +383,7 @@ final class SimGroup {
         return shape.replicas();
     }
 
-    /** The release that is installed at a seat. */
+    /** The release that is installed on a replica. */
     List<Mount> mounts(int replicaId) {
         return isUpgraded() && !machines.isUpgraded(replicaId) ? session.earlierMounts() : session.mounts();
     }
@@ -395,9 +395,17 @@ final class SimGroup {
     BatchExecutor newHost(List<Mount> mounts) {
         return isUpgraded()
                 ? BatchExecutor.upgradable(
-                        identities.genesis(), identities.envelopes().decided(), mounts, identities.rules(), identities.keys())
+                        identities.genesis(),
+                        identities.envelopes().decided(),
+                        mounts,
+                        identities.rules(),
+                        identities.keys())
                 : new BatchExecutor(
-                        identities.genesis(), identities.envelopes().decided(), mounts, identities.rules(), identities.keys());
+                        identities.genesis(),
+                        identities.envelopes().decided(),
+                        mounts,
+                        identities.rules(),
+                        identities.keys());
     }
 
     boolean isReplica(int node) {
@@ -406,7 +414,7 @@ final class SimGroup {
 
     void send(int from, int to, SimMessage message) {
         if (isReplica(from) && replicas.get(from).isCrashed()) {
-            return; // in the middle of what it said
+            return; // It has crashed in the middle of a broadcast.
         }
         if (isReplica(from)) {
             replicas.get(from).costs().sent(message);
@@ -416,7 +424,7 @@ final class SimGroup {
         network.send(from, to, message);
     }
 
-    /** To all other replicas. */
+    /** Sends a message to all other replicas. */
     void broadcast(int from, SimMessage message) {
         for (int to = 0; to < shape.replicas(); to++) {
             if (to != from) {
@@ -430,18 +438,18 @@ final class SimGroup {
     }
 
     void executed(Executed event) {
-if (!faulty.isByzantine(event.replicaId())) {
-highestExecuted = Math.max(highestExecuted, event.sequence());
-}
-publish(event);
-}
+        if (!faulty.isByzantine(event.replicaId())) {
+            highestExecuted = Math.max(highestExecuted, event.sequence());
+        }
+        publish(event);
+    }
 
-    /** Something that those who watch are to know, and that changes nothing. */
+    /** Passes an event to the trace and to all observers. */
     void publish(SimEvent event) {
-log.publish(event);
-}
+        log.publish(event);
+    }
 
-/** The number with which a client may go on that has nothing on its way, as replicas tell it. */
+    /** The first operation number that all correct replicas accept from a client with nothing in flight. */
     long freshOperation(ClientId client) {
         long fresh = 1;
         for (int replicaId = 0; replicaId < replicaCount(); replicaId++) {

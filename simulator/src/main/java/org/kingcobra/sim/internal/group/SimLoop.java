@@ -57,7 +57,7 @@ final class SimLoop {
         this.turn = turn;
     }
 
-    /** The input is handled at once, unless the thread is busy or stands still. */
+    /** The input is handled at once, unless the thread is busy or paused. */
     void offer(Runnable input) {
         inbox.add(input);
         wake();
@@ -67,7 +67,7 @@ final class SimLoop {
     void wake() {
         if (phase == Phase.IDLE) {
             beginTurn();
-            goOn();
+            advance();
         } else {
             wantsTurn = true;
         }
@@ -98,7 +98,7 @@ final class SimLoop {
         wantsTurn = false;
     }
 
-    private void goOn() {
+    private void advance() {
         long current = run;
         long busyMicros = busyUntilMicros - clock.nowMicros();
         if (busyMicros > 0) {
@@ -121,7 +121,7 @@ final class SimLoop {
         if (current == run) {
             busyUntilMicros = clock.nowMicros() + costMicros;
             if (phase != Phase.IDLE) {
-                goOn();
+                advance();
             }
         }
     }

@@ -13,21 +13,21 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** Which seats have a running machine, and which links their transports allow. */
+/** The machines of a group: which of them run, with which release, and which links their transports allow. */
 final class SimMachines {
     private final SimGroup group;
-    private final RuntimeSignals hints;
+    private final RuntimeSignals signals;
     private final BitSet off = new BitSet();
     private final BitSet upgraded = new BitSet();
     private final Map<Integer, Map<Integer, Member>> tables = new TreeMap<>();
 
     SimMachines(SimGroup group) {
         this.group = group;
-        this.hints = new RuntimeSignals(group);
+        this.signals = new RuntimeSignals(group);
         off.set(group.replicaCount() - group.deployment().spareReplicas(), group.replicaCount());
     }
 
-    /** Whether the seat's next start runs the newest release of the services. */
+    /** Whether the replica's next start runs the newest release of the services. */
     boolean isUpgraded(int replicaId) {
         return upgraded.get(replicaId);
     }
@@ -85,10 +85,10 @@ final class SimMachines {
         group.clients().forEach(client -> update(client, replicaId));
     }
 
-    /** A transport closes its link to a seat that has left the table, and says so. */
+    /** A transport closes its link to a peer that has left the table, and signals that to its replica. */
     private void closeUnlessKnown(int replicaId, int peer) {
         if (!tables.getOrDefault(replicaId, Map.of()).containsKey(peer)) {
-            hints.close(replicaId, peer);
+            signals.close(replicaId, peer);
         }
     }
 

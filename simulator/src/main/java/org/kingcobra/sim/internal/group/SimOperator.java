@@ -29,12 +29,12 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
 /**
- * The authority of a simulated group. It adds all spare seats, then removes as many drawn ones. In between it moves
+ * The authority of a simulated group. It adds all spare replicas, then removes as many drawn ones. In between it moves
  * and replaces replicas. It also replaces a replica that evidence convicts.
  */
 final class SimOperator implements Observer, OperatorScript {
-    private static final int LOOKS_PER_TIMEOUT = 20;
-    private static final int LOOKS_PER_REPEAT = 5;
+    private static final int POLLS_PER_TIMEOUT = 20;
+    private static final int POLLS_PER_REPEAT = 5;
 
     /** One step of the script. It is tried until it returns true. */
     private record Step(String what, Predicate<BatchExecutor> attempt) {}
@@ -47,9 +47,9 @@ final class SimOperator implements Observer, OperatorScript {
     private final Set<Integer> convicted = new TreeSet<>();
     private Optional<Envelope> sent = Optional.empty();
     private long operation;
-    private long looks;
+    private long polls;
     private long progressMicros;
-    private boolean isLooking;
+    private boolean isPolling;
 
     SimOperator(SimGroup group) {
         this.group = group;
@@ -67,13 +67,13 @@ final class SimOperator implements Observer, OperatorScript {
             script.add(random.below(script.size() + 1), () -> replace(random.pick(newest().voters())));
         }
         changes.addAll(script);
-        isLooking = true;
-        group.after(random.exponential(1 + healAtMicros / 8), this::look);
+        isPolling = true;
+        group.after(random.exponential(1 + healAtMicros / 8), this::poll);
     }
 
     @Override
     public Optional<String> awaited() {
-        return isLooking
+        return isPolling
                 ? Optional.of(
                         steps.isEmpty() ? "its next change" : steps.element().what())
                 : Optional.empty();
@@ -85,25 +85,25 @@ final class SimOperator implements Observer, OperatorScript {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Reported reported) {
-int accused = reported.evidence().accused();
-        if (isLooking && group.identities().proves(reported.evidence()) && convicted.add(accused)) {
-            changes.addFirst(() -> {
-                if (newest().votes(accused) && replace(accused)) {
-                    then(() -> group.reach(Mark.CONVICTED_REPLICA_REPLACED));
-                }
-            });
+    public void on(SimEvent event) {
+        if (event instanceof Reported reported) {
+            int accused = reported.evidence().accused();
+            if (isPolling && group.identities().proves(reported.evidence()) && convicted.add(accused)) {
+                changes.addFirst(() -> {
+                    if (newest().votes(accused) && replace(accused)) {
+                        then(() -> group.reach(Mark.CONVICTED_REPLICA_REPLACED));
+                    }
+                });
+            }
         }
-}
-}
+    }
 
     private Configuration newest() {
         return group.identities().membership().chain().newest();
     }
 
-    private void look() {
-        looks++;
+    private void poll() {
+        polls++;
         IntStream.range(0, group.replicaCount())
                 .filter(replicaId -> !group.isByzantine(replicaId))
                 .mapToObj(replicaId -> group.replica(replicaId).host())
@@ -111,9 +111,9 @@ int accused = reported.evidence().accused();
                 .max(Comparator.comparingLong(BatchExecutor::sequence))
                 .filter(host -> host.sequence() >= group.highestExecuted())
                 .ifPresent(this::proceed);
-        isLooking = !steps.isEmpty() || !changes.isEmpty();
-        if (isLooking) {
-            group.after(group.settings().leaderTimeoutMicros() / LOOKS_PER_TIMEOUT, this::look);
+        isPolling = !steps.isEmpty() || !changes.isEmpty();
+        if (isPolling) {
+            group.after(group.settings().leaderTimeoutMicros() / POLLS_PER_TIMEOUT, this::poll);
         } else {
             group.reach(Mark.GREW_AND_SHRANK);
         }
@@ -139,7 +139,7 @@ int accused = reported.evidence().accused();
     private void command(String what, AuthorityCommands.Command payload, Predicate<Configuration> isDone) {
         steps.add(new Step(what, host -> {
             boolean hasEnded = isDone.test(host.configurations().newest());
-            if (!hasEnded && !isProposed(host) && (sent.isEmpty() || looks % LOOKS_PER_REPEAT == 0)) {
+            if (!hasEnded && !isProposed(host) && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
                 submit(payload, host);
             }
             return hasEnded;
@@ -172,13 +172,13 @@ int accused = reported.evidence().accused();
             return !host.proposalLacksConsent();
         }));
         command(
-                "seat " + replicaId + " to move instead",
+                "replica " + replicaId + " to move instead",
                 AuthorityCommands.move(replicaId, "instead:1"),
                 now -> now.replicaIdOf(key) == replicaId
                         || now.holder(replicaId).orElseThrow().address().equals("instead:1"));
     }
 
-    /** It shares the first client's machine. A spent command may have been refused, so it is signed anew. */
+    /** Sends a command from the first client's machine. A spent command may have been refused, so it is signed anew. */
     private void submit(AuthorityCommands.Command command, BatchExecutor host) {
         int node = group.replicaCount();
         if (sent.isEmpty() || host.isSpent(sent.get())) {
@@ -201,7 +201,7 @@ int accused = reported.evidence().accused();
             start.run();
         }
         command(
-                "seat " + replicaId + " to be added",
+                "replica " + replicaId + " to be added",
                 AuthorityCommands.add(
                         replicaId, group.identities().replica(replicaId).id(), "host:" + replicaId),
                 now -> now.holder(replicaId).isPresent());
@@ -216,7 +216,9 @@ int accused = reported.evidence().accused();
         }
     }
 
-    /** A faulty learner goes first. f+1 seats of the genesis stay, so that a client with the genesis finds the group. */
+    /**
+     * A faulty learner goes first. f+1 replicas of the genesis stay, so that a client with the genesis finds the group.
+     */
     private void remove() {
         Configuration now = newest();
         boolean keepsFirst = now.members().headMap(first.n()).size() <= first.oneCorrect();
@@ -226,21 +228,21 @@ int accused = reported.evidence().accused();
                 .orElseGet(() -> random.pick(List.copyOf(
                         now.members().tailMap(keepsFirst ? first.n() : 0).keySet())));
         command(
-                "seat " + replicaId + " to be removed",
+                "replica " + replicaId + " to be removed",
                 AuthorityCommands.remove(replicaId, true),
                 next -> next.holder(replicaId).isEmpty());
     }
 
     private void move(int replicaId) {
         command(
-                "seat " + replicaId + " to move",
+                "replica " + replicaId + " to move",
                 AuthorityCommands.move(replicaId, "moved:1"),
                 now -> now.holder(replicaId).orElseThrow().address().equals("moved:1"));
     }
 
-    /** A seat that is being replaced counts against f. Returns whether the budget allows that. */
+    /** A replica that is being replaced counts against f. Returns whether the budget allows that. */
     private boolean replace(int replicaId) {
-        if (!group.isFaulty(replicaId) && group.faultySeats() >= first.f()) {
+        if (!group.isFaulty(replicaId) && group.faultyReplicas() >= first.f()) {
             return false;
         }
         Identity next = group.identities().newReplicaKey();
@@ -249,7 +251,7 @@ int accused = reported.evidence().accused();
             proposeAndWithdraw(replicaId, next.id());
         }
         command(
-                "seat " + replicaId + " to get a new key",
+                "replica " + replicaId + " to get a new key",
                 AuthorityCommands.replace(replicaId, next.id(), ""),
                 now -> now.replicaIdOf(next.id()) == replicaId);
         steps.add(new Step("a new machine", host -> random.below(4) == 0));
@@ -260,7 +262,7 @@ int accused = reported.evidence().accused();
                     .switchOn(replicaId, random.pick(List.of(DiskOutcome.LOST_DIRECTORY, DiskOutcome.SYNCED_PREFIX)));
         });
         steps.add(new Step(
-                "the new key of seat " + replicaId + " to vote",
+                "the new key of replica " + replicaId + " to vote",
                 host -> group.isByzantine(replicaId) || group.replica(replicaId).takesPart()));
         then(() -> group.setReplacing(replicaId, false));
         return true;

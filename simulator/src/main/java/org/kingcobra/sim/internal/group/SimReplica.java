@@ -60,7 +60,7 @@ final class SimReplica {
     /** Small, so that every state has several chunks. */
     private static final TransferSettings TRANSFER = new TransferSettings(256, 100_000, 4);
 
-    /** Where its messages to replicas go: to the network, or to a twin that speaks in its place. */
+    /** The destination of its messages to replicas: the network, or the router of a twin. */
     @FunctionalInterface
     interface Outbox {
         void send(int to, SimMessage message);
@@ -76,7 +76,7 @@ final class SimReplica {
     private Outbox outbox;
     private Optional<ReplicaNode> node = Optional.empty();
 
-    private final ClockReporter teller;
+    private final ClockReporter clockReporter;
     private final SimReplyRouter replies;
     private Digest latestIncarnation = Digest.ZERO;
     private long runs;
@@ -101,13 +101,13 @@ final class SimReplica {
         this.clock = group.clock(replicaId);
         this.loop = new SimLoop(clock, group.random("inbox " + replicaId), new Turns());
         this.costs = new CostModel(loop::charge);
-        this.teller = new ClockReporter(group, replicaId);
-        this.replies = new SimReplyRouter(group, replicaId, teller);
+        this.clockReporter = new ClockReporter(group, replicaId);
+        this.replies = new SimReplyRouter(group, replicaId, clockReporter);
         this.validation = new BatchValidation(group.identities().envelopes(), () -> node().host());
     }
 
-    /** Each start knows the genesis alone. */
-    private ReplicaConfig parts() {
+    /** The configuration for a start, which knows only the genesis. */
+    private ReplicaConfig config() {
         Replica replica = new Replica(
                 Membership.first(
                         ConfigurationChain.of(group.identities().genesis()),
@@ -120,10 +120,9 @@ final class SimReplica {
                 group.settings(),
                 TRANSFER,
                 () -> group.newHost(mounts),
-                host -> new ObservedValidation(new BatchValidation(group.identities().envelopes(), host)));
+                host -> new ObservedValidation(
+                        new BatchValidation(group.identities().envelopes(), host)));
     }
-
-
 
     private ReplicaNode node() {
         return node.orElseThrow();
@@ -141,7 +140,7 @@ final class SimReplica {
         return node.isEmpty();
     }
 
-    /** Nothing reaches it and nothing leaves it any more. */
+    /** Ends the process. The replica receives and sends nothing until it starts again. */
     void crash() {
         node = Optional.empty();
         runs++;
@@ -149,44 +148,46 @@ final class SimReplica {
         loop.reset();
     }
 
-    /** Starts with what its disk holds; not at all where that has no room for the first record. */
+    /** Starts from the disk. The replica stays down if the disk has no room for the first record. */
     void start() {
         if (!group.machines().isOn(replicaId)) {
             return;
         }
         costs = new CostModel(loop::charge);
-        ReplicaConfig parts = parts();
-        LogSettings log =
-                new LogSettings(logOwner(), group.chance(replicaId), RunContext.SEGMENT_BYTES, format.start(), RunContext.RING);
+        ReplicaConfig config = config();
+        LogSettings log = new LogSettings(
+                logOwner(), group.chance(replicaId), RunContext.SEGMENT_BYTES, format.start(), RunContext.RING);
         Digest nonce =
                 Digest.hasher().add(replicaId).add(group.chance(replicaId)).digest();
-        Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
+        Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), config, nonce);
         if (start.isPresent()) {
             runs++;
             latestIncarnation = start.get().incarnation().nonce();
             wakeAtMicros = Long.MAX_VALUE;
             group.publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
-            node = Optional.of(new ReplicaNode(parts, new Io(), start.get()));
+            node = Optional.of(new ReplicaNode(config, new Io(), start.get()));
             isTickDue = false;
             highestAccepted = 0;
             replies.restart();
-            happen(ReplicaNode::start);
-            tellClockLater(runs);
+            handle(ReplicaNode::start);
+            reportClockLater(runs);
             IntStream.range(0, group.replicaCount())
                     .filter(other -> other != replicaId) // A new process has new links.
-                    .forEach(other -> group.replica(other).happen((peer, now) -> peer.linked(replicaId, now)));
+                    .forEach(other -> group.replica(other).handle((peer, now) -> peer.linked(replicaId, now)));
             group.clients().forEach(client -> client.linked(replicaId));
         }
     }
 
     ByteString logOwner() {
         return new LogOwner(
-                        group.identities().groupId(), replicaId, group.identities().groupId())
+                        group.identities().groupId(),
+                        replicaId,
+                        group.identities().groupId())
                 .encode();
     }
 
-    /** An input from the shell, with the time of the replica's clock. */
-    void happen(ObjLongConsumer<ReplicaNode> input) {
+    /** Queues an input from the runtime, which gets the time of the replica's clock. */
+    void handle(ObjLongConsumer<ReplicaNode> input) {
         offer(() -> input.accept(node(), clock.nowMicros()));
     }
 
@@ -206,7 +207,7 @@ final class SimReplica {
         return loop.spentMicros();
     }
 
-    /** Whether it runs and votes count. */
+    /** Whether the replica runs and its votes count. */
     boolean takesPart() {
         return node.filter(ReplicaNode::takesPart).isPresent();
     }
@@ -215,13 +216,13 @@ final class SimReplica {
         return node.filter(ReplicaNode::isStandingBy).isPresent();
     }
 
-    /** Whether it has noticed that it forgot its votes, and was given a seat since. */
+    /** Whether the replica has noticed its amnesia, and has become a member again. */
     boolean hasRejoined() {
         return node.filter(running -> running.isLaterIncarnation() && running.takesPart())
                 .isPresent();
     }
 
-    /** The incarnation that has a seat and is certain to find that on its disk: a seat that a crash takes back is none yet. */
+    /** The replica's incarnation, if it is a member and no crash can undo that. */
     Optional<Digest> durableMember() {
         return node.filter(ReplicaNode::isDurableMember)
                 .filter(ReplicaNode::isAtRest)
@@ -233,7 +234,7 @@ final class SimReplica {
         return latestIncarnation;
     }
 
-    /** Its state, unless it has crashed. */
+    /** The replica's executor; empty while it is down. */
     Optional<BatchExecutor> host() {
         return node.map(ReplicaNode::host);
     }
@@ -250,27 +251,27 @@ final class SimReplica {
         return node.map(running -> running.host().chainHead()).orElse(Digest.ZERO);
     }
 
-    /** What it keeps, while it runs. */
-    Optional<ResourceUsage> holdings() {
+    /** The replica's use of memory; empty while it is down. */
+    Optional<ResourceUsage> usage() {
         return node.map(ReplicaNode::holdings);
     }
 
-    /** Whether what comes to it is looked at: not while its disk is full. */
+    /** Whether the replica handles messages. It does not while it is down or its disk is full. */
     boolean hears() {
         return order().isPresent();
     }
 
-    /** The regency that it is in, as slot 0 of it; none while it is down. */
+    /** The replica's regency, as its slot 0; empty while it is down. */
     Optional<Slot> regency() {
         return node.map(ReplicaNode::regency);
     }
 
-    /** Its protocol, to look at; none while it is down, or its disk is full. */
+    /** The replica's ordering protocol, for inspection; empty while it is down or its disk is full. */
     Optional<OrderingReplica> order() {
         return node.flatMap(ReplicaNode::order);
     }
 
-    /** Whether nothing of an envelope is left to be executed; also while it is down. */
+    /** Whether the replica has nothing of an envelope left to execute. It is true while the replica is down. */
     boolean isSpent(ByteString envelope) {
         return node.isEmpty() || validation.isSpent(envelope, group.identities().digest(envelope));
     }
@@ -328,7 +329,7 @@ final class SimReplica {
 
     private void wakeLater() {
         if (node.isEmpty()) {
-            return; // it has crashed in the middle of what it did
+            return; // It has crashed during this step.
         }
 
         long wanted = Math.max(node().nextWakeMicros(), clock.nowMicros() + 1);
@@ -347,12 +348,12 @@ final class SimReplica {
         }
     }
 
-    private void tellClockLater(long run) {
-        if (teller.isOn()) {
-            clock.after(teller.periodMicros(), () -> {
+    private void reportClockLater(long run) {
+        if (clockReporter.isOn()) {
+            clock.after(clockReporter.periodMicros(), () -> {
                 if (run == runs) {
-                    offer(() -> teller.tick(node()));
-                    tellClockLater(run);
+                    offer(() -> clockReporter.tick(node()));
+                    reportClockLater(run);
                 }
             });
         }
@@ -369,15 +370,13 @@ final class SimReplica {
                         chain.linksAfter(running.configurations().newest().number()), clock.nowMicros())));
     }
 
-    /** A command of its own reaches it like a client's. */
+    /** Submits one of the replica's own commands to it, like a client's. */
     private void submitOwn(ByteString envelope) {
-        happen((running, now) -> {
+        handle((running, now) -> {
             group.publish(new RequestArrived(group.nowMicros(), replicaId, envelope));
             running.submit(envelope, now);
         });
     }
-
-
 
     /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
     void answersRead(ReadMark mark) {
@@ -389,14 +388,6 @@ final class SimReplica {
         }
     }
 
-
-
-
-
-
-
-
-
     /** The replica deletes files when it learns of a sync. So its usage is compared only once it knows what its disk knows. */
     private void reportUsage() {
         if (isUsageDue && syncsInInbox == 0) {
@@ -406,189 +397,189 @@ final class SimReplica {
         }
     }
 
-/** The effects of one run of the replica's process. After a crash they are dropped. */
-private final class Io implements ReplicaIo {
-private final long run = runs;
-private Optional<SimMessage.Ordering> latest = Optional.empty();
-private boolean hasSynced;
+    /** The effects of one run of the replica's process. After a crash they are dropped. */
+    private final class Io implements ReplicaIo {
+        private final long run = runs;
+        private Optional<SimMessage.Ordering> latest = Optional.empty();
+        private boolean hasSynced;
 
-    /** It may crash in the middle of what it does. */
-    private boolean isAlive() {
-        return run == runs;
-    }
-
-    @Override
-    public void sync(long position) {
-        if (isAlive()) {
-            disk.sync(() -> {
-hasSynced = true;
-if (isAlive()) {
-syncsInInbox++;
-happen((running, now) -> {
-syncsInInbox--;
-running.synced(position, now);
-reportUsage();
-});
-}
-});
+        /** Whether this run goes on. The replica may crash between two effects of one step. */
+        private boolean isAlive() {
+            return run == runs;
         }
-    }
 
-    @Override
-    public void send(int to, Message message) {
-        if (isAlive()) {
-            if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
-                group.violate(new Violation("I15", group.nowMicros(), replicaId, 0, "it votes before its first sync"));
-            }
-            if (message instanceof Message.VoteMessage cast
-                    && cast.vote().kind() == SignedKind.ACCEPT
-                    && cast.vote().replica() == replicaId) {
-                highestAccepted = Math.max(highestAccepted, cast.vote().slot().sequence());
-            }
-            outbox.send(to, wrapped(message));
-        }
-    }
-
-    /** What goes to several peers is one message. */
-    private SimMessage wrapped(Message message) {
-        if (latest.isEmpty() || latest.get().message() != message) {
-            latest = Optional.of(new SimMessage.Ordering(message));
-        }
-        return latest.get();
-    }
-
-    @Override
-    public void send(int to, TransferMessage message) {
-        if (isAlive()) {
-            outbox.send(to, new SimMessage.Transfer(message));
-        }
-    }
-
-    @Override
-    public void executed(DecidedBatch batch, Execution execution) {
-        if (isAlive()) {
-            BatchExecutor host = node().host();
-group.machines().verify(replicaId, host.configurations());
-group.identities().learn(host.newestMembership());
-            costs.executed(batch.envelopes(), execution);
-            group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, host));
-            replies.answer(batch, execution);
-        }
-    }
-
-    @Override
-    public void restored(BatchExecutor state) {
-        if (isAlive()) {
-            group.publish(new Restored(group.nowMicros(), replicaId, state.sequence(), state.chainHead()));
-        }
-    }
-
-    @Override
-    public void reached(long sequence, Digest state) {
-        if (isAlive()) {
-            group.publish(new StateHashed(group.nowMicros(), replicaId, sequence, state));
-        }
-    }
-
-    @Override
-    public void stable(long sequence) {
-        if (isAlive()) {
-            group.publish(new CheckpointStable(group.nowMicros(), replicaId, sequence));
-        }
-    }
-
-    @Override
-    public void report(Evidence evidence) {
-        if (isAlive()) {
-            group.publish(new Reported(group.nowMicros(), replicaId, evidence));
-        }
-    }
-
-    @Override
-    public void suspect(int replica, String why) {
-        if (isAlive()) {
-            group.publish(new Suspected(group.nowMicros(), replicaId, replica, why));
-        }
-    }
-
-    @Override
-    public void diverged(long sequence) {
-        if (isAlive()) {
-            group.publish(new Diverged(group.nowMicros(), replicaId, sequence));
-        }
-    }
-
-    @Override
-    public void rejoin(ByteString command, long operation) {
-        ByteString envelope = new EnvelopeSigner(
-                        group.identities().groupId(), group.identities().replica(replicaId))
-                .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
-        if (isAlive()) {
-            group.broadcast(replicaId, new SimMessage.Request(envelope));
-            if (group.deployment().reconfigures() || group.isUpgraded() || takesPart()) {
-                submitOwn(envelope);
-            }
-        }
-    }
-
-    @Override
-    public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
-        if (isAlive()) {
-            group.machines().verifyLearnt(replicaId, chain);
-            group.machines().configured(replicaId, peers);
-        }
-    }
-
-    @Override
-    public void retired() {
-        group.after(0, () -> {
+        @Override
+        public void sync(long position) {
             if (isAlive()) {
-                group.machines().switchOff(replicaId);
+                disk.sync(() -> {
+                    hasSynced = true;
+                    if (isAlive()) {
+                        syncsInInbox++;
+                        handle((running, now) -> {
+                            syncsInInbox--;
+                            running.synced(position, now);
+                            reportUsage();
+                        });
+                    }
+                });
             }
-        });
+        }
+
+        @Override
+        public void send(int to, Message message) {
+            if (isAlive()) {
+                if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
+                    group.violate(
+                            new Violation("I15", group.nowMicros(), replicaId, 0, "it votes before its first sync"));
+                }
+                if (message instanceof Message.VoteMessage cast
+                        && cast.vote().kind() == SignedKind.ACCEPT
+                        && cast.vote().replica() == replicaId) {
+                    highestAccepted =
+                            Math.max(highestAccepted, cast.vote().slot().sequence());
+                }
+                outbox.send(to, wrapped(message));
+            }
+        }
+
+        /** All peers of a broadcast get the same object. */
+        private SimMessage wrapped(Message message) {
+            if (latest.isEmpty() || latest.get().message() != message) {
+                latest = Optional.of(new SimMessage.Ordering(message));
+            }
+            return latest.get();
+        }
+
+        @Override
+        public void send(int to, TransferMessage message) {
+            if (isAlive()) {
+                outbox.send(to, new SimMessage.Transfer(message));
+            }
+        }
+
+        @Override
+        public void executed(DecidedBatch batch, Execution execution) {
+            if (isAlive()) {
+                BatchExecutor host = node().host();
+                group.machines().verify(replicaId, host.configurations());
+                group.identities().learn(host.newestMembership());
+                costs.executed(batch.envelopes(), execution);
+                group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, host));
+                replies.answer(batch, execution);
+            }
+        }
+
+        @Override
+        public void restored(BatchExecutor state) {
+            if (isAlive()) {
+                group.publish(new Restored(group.nowMicros(), replicaId, state.sequence(), state.chainHead()));
+            }
+        }
+
+        @Override
+        public void reached(long sequence, Digest state) {
+            if (isAlive()) {
+                group.publish(new StateHashed(group.nowMicros(), replicaId, sequence, state));
+            }
+        }
+
+        @Override
+        public void stable(long sequence) {
+            if (isAlive()) {
+                group.publish(new CheckpointStable(group.nowMicros(), replicaId, sequence));
+            }
+        }
+
+        @Override
+        public void report(Evidence evidence) {
+            if (isAlive()) {
+                group.publish(new Reported(group.nowMicros(), replicaId, evidence));
+            }
+        }
+
+        @Override
+        public void suspect(int replica, String why) {
+            if (isAlive()) {
+                group.publish(new Suspected(group.nowMicros(), replicaId, replica, why));
+            }
+        }
+
+        @Override
+        public void diverged(long sequence) {
+            if (isAlive()) {
+                group.publish(new Diverged(group.nowMicros(), replicaId, sequence));
+            }
+        }
+
+        @Override
+        public void rejoin(ByteString command, long operation) {
+            ByteString envelope = new EnvelopeSigner(
+                            group.identities().groupId(), group.identities().replica(replicaId))
+                    .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
+            if (isAlive()) {
+                group.broadcast(replicaId, new SimMessage.Request(envelope));
+                if (group.deployment().reconfigures() || group.isUpgraded() || takesPart()) {
+                    submitOwn(envelope);
+                }
+            }
+        }
+
+        @Override
+        public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
+            if (isAlive()) {
+                group.machines().verifyLearnt(replicaId, chain);
+                group.machines().configured(replicaId, peers);
+            }
+        }
+
+        @Override
+        public void retired() {
+            group.after(0, () -> {
+                if (isAlive()) {
+                    group.machines().switchOff(replicaId);
+                }
+            });
+        }
     }
-}
 
+    /** The replica's rules for batches, which publish each verdict. */
+    private final class ObservedValidation implements Validation {
+        private final Validation rules;
 
-/** The replica's rules for batches, which publish each verdict. */
-private final class ObservedValidation implements Validation {
-private final Validation rules;
+        ObservedValidation(Validation rules) {
+            this.rules = rules;
+        }
 
-ObservedValidation(Validation rules) {
-this.rules = rules;
-}
+        @Override
+        public Verdict judge(Batch batch, long sequence) {
+            Verdict verdict = rules.judge(batch, sequence);
+            group.publish(new Judged(group.nowMicros(), replicaId, sequence, batch.digest(), verdict));
+            return verdict;
+        }
 
-    @Override
-    public Verdict judge(Batch batch, long sequence) {
-        Verdict verdict = rules.judge(batch, sequence);
-        group.publish(new Judged(group.nowMicros(), replicaId, sequence, batch.digest(), verdict));
-        return verdict;
+        @Override
+        public boolean isWithinSize(ByteString envelope) {
+            return rules.isWithinSize(envelope);
+        }
+
+        @Override
+        public int forgedEnvelope(Batch batch) {
+            return rules.forgedEnvelope(batch);
+        }
+
+        @Override
+        public Batch proposable(Batch envelopes) {
+            return rules.proposable(envelopes);
+        }
+
+        @Override
+        public Applicant admits(ByteString envelope, Digest digest) {
+            return rules.admits(envelope, digest);
+        }
+
+        @Override
+        public boolean isSpent(ByteString envelope, Digest digest) {
+            return rules.isSpent(envelope, digest);
+        }
     }
-
-    @Override
-    public boolean isWithinSize(ByteString envelope) {
-        return rules.isWithinSize(envelope);
-    }
-
-    @Override
-    public int forgedEnvelope(Batch batch) {
-        return rules.forgedEnvelope(batch);
-    }
-
-    @Override
-    public Batch proposable(Batch envelopes) {
-        return rules.proposable(envelopes);
-    }
-
-    @Override
-    public Applicant admits(ByteString envelope, Digest digest) {
-        return rules.admits(envelope, digest);
-    }
-
-    @Override
-    public boolean isSpent(ByteString envelope, Digest digest) {
-        return rules.isSpent(envelope, digest);
-    }
-}
-
 }

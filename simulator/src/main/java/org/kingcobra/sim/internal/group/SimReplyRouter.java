@@ -16,18 +16,18 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** Signs what a simulated replica answers, and sends it to each client that has asked or hears the events of a topic. */
+/** Signs a simulated replica's replies and events, and sends them to their clients and subscribers. */
 final class SimReplyRouter implements ReplyRouter.Out {
     private final SimGroup group;
     private final int replicaId;
-    private final ClockReporter teller;
+    private final ClockReporter clockReporter;
     private ReplyRouter router;
 
-    /** @param teller hears of the work that there is */
-    SimReplyRouter(SimGroup group, int replicaId, ClockReporter teller) {
+    /** @param clockReporter is notified of each executed command of a client */
+    SimReplyRouter(SimGroup group, int replicaId, ClockReporter clockReporter) {
         this.group = group;
         this.replicaId = replicaId;
-        this.teller = teller;
+        this.clockReporter = clockReporter;
         this.router = new ReplyRouter(replicaId, group.identities().replica(replicaId), this);
     }
 
@@ -42,7 +42,7 @@ final class SimReplyRouter implements ReplyRouter.Out {
 
     void answer(DecidedBatch batch, Execution execution) {
         if (execution.leaves().stream().anyMatch(leaf -> !group.audience(leaf).isEmpty())) {
-            teller.work();
+            clockReporter.work();
         }
         router.onExecuted(
                 batch, execution, SignedReplies.attestation(group.identities().genesis(), replicaId, execution));
@@ -58,16 +58,19 @@ final class SimReplyRouter implements ReplyRouter.Out {
         group.nodeOf(client.client()).ifPresent(node -> group.send(replicaId, node, new SimMessage.Hint(hint)));
     }
 
-    /** What was answered before, to a client that asks again. */
+    /** Sends a remembered reply to a client that has repeated its request. */
     void recall(int client, ByteString leaf) {
         group.reply(
                 replicaId,
                 client,
                 SignedReplies.recalled(
-                        group.identities().genesis(), replicaId, group.identities().replica(replicaId), leaf));
+                        group.identities().genesis(),
+                        replicaId,
+                        group.identities().replica(replicaId),
+                        leaf));
     }
 
-    /** Answers BUSY to a client whose envelope has found no room, or has lost it. */
+    /** Answers BUSY to a client whose envelope the pool has refused or evicted. */
     void admitted(int from, SimMessage.Request request, Admission admission) {
         if (admission.outcome() == Admission.Outcome.BUSY && !group.isReplica(from)) {
             Notice.Busy.of(request.bytes(), admission.reason())

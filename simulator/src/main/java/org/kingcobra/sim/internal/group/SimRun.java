@@ -33,7 +33,10 @@ public final class SimRun {
         Size size = new Size(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope());
         ClientPace pace = ClientPace.of(load.thinkMicros(), scenario.settings()).withInstances(load.instances());
         this.scenario = scenario;
-        this.group = new SimGroup(scenario.seed(), new SimGroup.Shape(scenario.replicas(), workload.sized(size), pace, scenario.settings(), scenario.deployment()));
+        this.group = new SimGroup(
+                scenario.seed(),
+                new SimGroup.Shape(
+                        scenario.replicas(), workload.sized(size), pace, scenario.settings(), scenario.deployment()));
         this.checks = new RunChecks(group, FaultFreeRuns.period(scenario, workload));
         this.injector = new FaultInjector(group, scenario.beyondBudget());
     }
@@ -43,7 +46,7 @@ public final class SimRun {
         group.observe(checks);
         group.observe(new MarkObserver(group));
         group.observe(observer);
-injector.schedule(scenario.plan().faults());
+        injector.schedule(scenario.plan().faults());
         SimOperator operator = new SimOperator(group);
         if (scenario.deployment().spareReplicas() > 0) {
             group.observe(operator);
@@ -59,7 +62,7 @@ injector.schedule(scenario.plan().faults());
         group.start();
         group.settle(scenario.healAtMicros());
         injector.heal();
-        group.wantMore();
+        group.sendFinalRequest();
         long deadline = deadlineMicros();
         group.runOn(deadline);
         for (OperatorScript script : scripts) {
@@ -81,10 +84,10 @@ injector.schedule(scenario.plan().faults());
         return report();
     }
 
-/**
-     * D: until then, after faults have ended, every operation ends, Byzantine seats or not (I9). Where the timeout has doubled as far as
-     * it does, f Byzantine leaders in a row use it up, each once; before them a replica that has just been installed may, and after them a
-     * correct one has as long.
+    /**
+     * The time by which every operation must end after the faults have ended, despite Byzantine replicas (I9). The timeout
+     * may have doubled to its maximum. Then f Byzantine leaders in a row may each use it up, and one more leader before and
+     * after them.
      */
     private long deadlineMicros() {
         long timeouts = scenario.firstSize().f() + 3L;
@@ -92,7 +95,7 @@ injector.schedule(scenario.plan().faults());
                 + timeouts * TIMEOUT_FACTOR_MAX * scenario.settings().leaderTimeoutMicros();
     }
 
-/** I9 for the authority: each step has as long as a client's operation. Returns the deadline after the last. */
+    /** I9 for the authority: each step has as long as a client's operation. Returns the deadline after the last. */
     private long finish(OperatorScript operator) {
         long boundMicros = deadlineMicros() - scenario.healAtMicros();
         while (operator.awaited().isPresent()
@@ -107,12 +110,12 @@ injector.schedule(scenario.plan().faults());
                         0,
                         "the authority waits for " + what + ": " + group)));
         long deadline = group.nowMicros() + boundMicros;
-        group.wantMore();
+        group.sendFinalRequest();
         group.runOn(deadline);
         return deadline;
     }
 
-/** Byzantine and removed replicas need not converge. */
+    /** Byzantine and removed replicas need not converge. */
     private boolean isExcused(int replicaId) {
         return group.isByzantine(replicaId)
                 || group.identities()
@@ -143,7 +146,7 @@ injector.schedule(scenario.plan().faults());
         return "all are answered, and replicas have not converged: " + String.join("; ", standing);
     }
 
-/** Whether all correct replicas take part, have their archive and have executed the same, and all that any of them ever has. */
+    /** Whether all correct replicas vote, have their archive, and have executed the same complete history. */
     private boolean hasConverged() {
         Optional<SimReplica> first = Optional.empty();
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {

@@ -37,8 +37,8 @@ import org.kingcobra.sim.report.Mark;
  * has ordered it. A correct replica stops only for such a switch.
  */
 final class SimUpgrade implements Observer, OperatorScript {
-    private static final int LOOKS_PER_TIMEOUT = 4;
-    private static final int LOOKS_WITHOUT_BUDGET_MAX = 64;
+    private static final int POLLS_PER_TIMEOUT = 4;
+    private static final int POLLS_WITHOUT_BUDGET_MAX = 64;
     private static final int CLAIMED_VERSION_MAX = 3;
 
     /** One step of the script. It is tried until it returns true. */
@@ -46,7 +46,7 @@ final class SimUpgrade implements Observer, OperatorScript {
 
     private final SimGroup group;
     private final RandomStream random;
-    private final RuntimeSignals hints;
+    private final RuntimeSignals signals;
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final BitSet everUpgraded = new BitSet();
     private final BitSet stopped = new BitSet();
@@ -54,40 +54,40 @@ final class SimUpgrade implements Observer, OperatorScript {
     private long healAtMicros;
     private long progressMicros;
     private long operation;
-    private int looksWithoutBudget;
+    private int pollsWithoutBudget;
     private boolean hasOrdered;
     private boolean hasSwitched;
 
     SimUpgrade(SimGroup group) {
         this.group = group;
         this.random = group.random("upgrade");
-        this.hints = new RuntimeSignals(group);
+        this.signals = new RuntimeSignals(group);
         this.first = group.newHost(group.session().earlierMounts()).services();
     }
 
     /** Draws the script, most of which runs while there are faults. */
     void start(long faultsEndMicros) {
         healAtMicros = faultsEndMicros;
-        List<Integer> seats = new ArrayList<>();
+        List<Integer> order = new ArrayList<>();
         IntStream.range(0, group.replicaCount())
-                .forEach(replicaId -> seats.add(random.below(seats.size() + 1), replicaId));
+                .forEach(replicaId -> order.add(random.below(order.size() + 1), replicaId));
         boolean mayStop = !group.deployment().forgets(); // A replica that stops must not cost the group its votes.
-        int rolledBack = mayStop && random.below(2) == 0 ? random.below(seats.size()) : -1;
+        int rolledBack = mayStop && random.below(2) == 0 ? random.below(order.size()) : -1;
         boolean ordersEarly = mayStop && random.below(3) == 0;
         steps.add(new Step("the first services", BatchExecutor::hasServices));
-        for (int i = 0; i < seats.size(); i++) {
-            if (ordersEarly && i == seats.size() - 1) {
+        for (int i = 0; i < order.size(); i++) {
+            if (ordersEarly && i == order.size() - 1) {
                 steps.add(new Step("an early order", this::order));
             }
-            install(seats.get(i), true);
+            install(order.get(i), true);
             if (i == rolledBack) {
-                install(seats.get(random.below(i + 1)), false);
+                install(order.get(random.below(i + 1)), false);
             }
         }
-        seats.forEach(replicaId -> install(replicaId, true));
+        order.forEach(replicaId -> install(replicaId, true));
         steps.add(
                 new Step("the new versions to be in force", host -> isComplete(host) || (isHeldUp() && !order(host))));
-        lookLater();
+        pollLater();
     }
 
     private void install(int replicaId, boolean isNew) {
@@ -102,8 +102,8 @@ final class SimUpgrade implements Observer, OperatorScript {
         boolean runs = !group.replica(replicaId).isCrashed();
         if (group.machines().isUpgraded(replicaId) == isNew) {
             return true;
-        } else if (runs && group.deployment().forgets() && !group.isFaulty(replicaId) && group.faultySeats() >= f) {
-            return group.nowMicros() >= healAtMicros && ++looksWithoutBudget > LOOKS_WITHOUT_BUDGET_MAX;
+        } else if (runs && group.deployment().forgets() && !group.isFaulty(replicaId) && group.faultyReplicas() >= f) {
+            return group.nowMicros() >= healAtMicros && ++pollsWithoutBudget > POLLS_WITHOUT_BUDGET_MAX;
         }
         group.machines().setUpgraded(replicaId, isNew);
         everUpgraded.set(replicaId);
@@ -112,7 +112,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         }
         if (runs) {
             group.crash(replicaId);
-            hints.crashed(replicaId);
+            signals.crashed(replicaId);
         }
         if (runs || stopped.get(replicaId)) {
             group.after(
@@ -152,7 +152,8 @@ final class SimUpgrade implements Observer, OperatorScript {
                         AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
                                 .in(host.configurations().newest().number())))
                 .toList();
-        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), authority).sign(operation, operation, orders);
+        ByteString bytes =
+                new EnvelopeSigner(group.identities().groupId(), authority).sign(operation, operation, orders);
         int node = group.replicaCount();
         group.publish(new Signed(
                 group.nowMicros(),
@@ -163,14 +164,14 @@ final class SimUpgrade implements Observer, OperatorScript {
         return true;
     }
 
-    private void lookLater() {
+    private void pollLater() {
         long delayMicros = group.nowMicros() < healAtMicros
                 ? random.exponential(1 + healAtMicros / (3L * group.replicaCount()))
-                : group.settings().leaderTimeoutMicros() / LOOKS_PER_TIMEOUT;
-        group.after(delayMicros, this::look);
+                : group.settings().leaderTimeoutMicros() / POLLS_PER_TIMEOUT;
+        group.after(delayMicros, this::poll);
     }
 
-    private void look() {
+    private void poll() {
         IntStream.range(0, group.replicaCount())
                 .filter(replicaId -> !group.isByzantine(replicaId))
                 .mapToObj(replicaId -> group.replica(replicaId).host())
@@ -178,7 +179,7 @@ final class SimUpgrade implements Observer, OperatorScript {
                 .max(Comparator.comparingLong(BatchExecutor::sequence))
                 .ifPresent(this::proceed);
         if (!steps.isEmpty()) {
-            lookLater();
+            pollLater();
         }
     }
 
@@ -214,16 +215,16 @@ final class SimUpgrade implements Observer, OperatorScript {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof VersionMissing missing) {
-onVersionMissing(missing);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof VersionMissing missing) {
+            onVersionMissing(missing);
+        }
+    }
 
-private void onExecuted(Executed event) {
-int replicaId = event.replicaId();
+    private void onExecuted(Executed event) {
+        int replicaId = event.replicaId();
         if (group.isByzantine(replicaId)) {
             return;
         }

@@ -12,44 +12,46 @@ import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
-/** What a client hears of topics: an event as soon as f+1 replicas have signed it, unless a later one of the topic was there before. */
+/**
+ * Collects a client's events. It delivers an event once f+1 replicas have signed it, unless it has delivered a later
+ * one of the topic.
+ */
 final class TopicReceiver {
-    private record Place(String topic, long number) {}
+    private record EventId(String topic, long number) {}
 
     private final Supplier<ReplyCollector> collectors;
-    private final Map<Place, ReplyCollector> told = new HashMap<>(); // never iterated
+    private final Map<EventId, ReplyCollector> pending = new HashMap<>(); // never iterated
     private final Map<String, Long> latest = new HashMap<>(); // never iterated
 
     TopicReceiver(Supplier<ReplyCollector> collectors) {
-this.collectors = collectors;
+        this.collectors = collectors;
     }
 
-    /** The event that is to be believed now, if this completes one. */
+    /** Adds one replica's copy. Returns the event if this copy completes it. */
     Optional<TopicEvent> receive(int from, SignedReply reply) {
         Optional<PublishedEvent> event = parse(reply.getLeaf());
         if (event.isEmpty()
                 || event.get().getNumber() <= latest.getOrDefault(event.get().getTopic(), 0L)) {
             return Optional.empty();
         }
-        Place place = new Place(event.get().getTopic(), event.get().getNumber());
-        ReplyCollector copies =
-                told.computeIfAbsent(place, any -> collectors.get());
+        EventId id = new EventId(event.get().getTopic(), event.get().getNumber());
+        ReplyCollector copies = pending.computeIfAbsent(id, any -> collectors.get());
         if (!copies.add(from, reply)) {
             return Optional.empty();
         }
-        told.remove(place);
-        latest.put(place.topic(), place.number());
+        pending.remove(id);
+        latest.put(id.topic(), id.number());
         return copies.accepted()
                 .flatMap(TopicReceiver::parse)
-                .map(one -> new TopicEvent(place.topic(), place.number(), copies.acceptedSequence(), one.getPayload()));
+                .map(one -> new TopicEvent(id.topic(), id.number(), copies.acceptedSequence(), one.getPayload()));
     }
 
     private static Optional<PublishedEvent> parse(ByteString leaf) {
         try {
-            Leaf told = Leaf.parseFrom(leaf);
-            return told.hasEvent() ? Optional.of(told.getEvent()) : Optional.empty();
+            Leaf parsed = Leaf.parseFrom(leaf);
+            return parsed.hasEvent() ? Optional.of(parsed.getEvent()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
-            return Optional.empty(); // falsified, or damaged on the way
+            return Optional.empty(); // It was falsified, or corrupted by a link.
         }
     }
 }

@@ -7,34 +7,34 @@ import org.kingcobra.sim.internal.byzantine.TwinScenario.Round;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
-/** Two replicas in one seat, with one key, and a router that lets each talk to the peers on its side. */
+/** Two replicas with one id and key, and a router that connects each to the peers on its side. */
 final class TwinReplica implements SimNetwork.Tap<SimMessage> {
     private final SimGroup group;
     private final TwinScenario scenario;
     private final List<SimReplica> twins;
-    private final boolean partsOthers;
+    private final boolean partitionsOthers;
     private Optional<Round> round = Optional.empty();
 
-    private TwinReplica(SimGroup group, TwinScenario scenario, boolean partsOthers) {
-        this.partsOthers = partsOthers;
+    private TwinReplica(SimGroup group, TwinScenario scenario, boolean partitionsOthers) {
+        this.partitionsOthers = partitionsOthers;
         this.group = group;
         this.scenario = scenario;
         this.twins = List.of(group.replica(scenario.replicaId()), group.twin(scenario.replicaId()));
     }
 
-    /** Plays the scenario from now on, in which correct replicas hear each other only where the scenario says so. */
+    /** Plays the scenario from now on. It partitions the correct replicas too. */
     static void play(SimGroup group, TwinScenario scenario) {
         new TwinReplica(group, scenario, true).play();
     }
 
-    /** From now on two sit in the seat; who else hears whom is none of their business. */
-    static TwinReplica place(SimGroup group, TwinScenario scenario) {
-        TwinReplica replicaId = new TwinReplica(group, scenario, false);
-        replicaId.play();
-        return replicaId;
+    /** Starts a twin beside the replica. The links between the other nodes stay as they are. */
+    static TwinReplica start(SimGroup group, TwinScenario scenario) {
+        TwinReplica twins = new TwinReplica(group, scenario, false);
+        twins.play();
+        return twins;
     }
 
-    /** The second of the two goes. */
+    /** Stops the second twin. */
     void leave() {
         twins.get(1).crash();
         reunite();
@@ -55,14 +55,14 @@ final class TwinReplica implements SimNetwork.Tap<SimMessage> {
 
     private void begin(Round next) {
         round = Optional.of(next);
-        if (partsOthers) {
+        if (partitionsOthers) {
             group.network().setReachability((from, to) -> isTwin(from) || isTwin(to) || hears(from, to));
         }
     }
 
     private void reunite() {
         round = Optional.empty();
-        if (partsOthers) {
+        if (partitionsOthers) {
             group.network().setReachability((from, to) -> true);
         }
     }

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time, and what happens when: in order of time, and of asking where times are equal. One thread. A binary heap in plain
- * arrays: nothing else in a simulation is asked as often.
+ * Virtual time and its scheduled events. Events run in order of time, and at equal times in order of scheduling. The
+ * queue is the hottest code of a simulation, so it is a binary heap in plain arrays. It is not thread-safe.
  */
 public final class EventQueue {
     private static final int CAPACITY_AT_FIRST = 256;
@@ -39,7 +39,7 @@ public final class EventQueue {
         siftUp(size++, Math.addExact(nowMicros, delayMicros), asked++, action);
     }
 
-    /** Lets the next event happen if it is due by then; false if there is none, and time is then. */
+    /** Runs the next event if it is due by this time. Otherwise it advances to this time and returns false. */
     public boolean runNext(long untilMicros) {
         Runnable next = actions[0];
         if (next == null || atMicros[0] > untilMicros) {

@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The keys of a run, and what their signatures are checked with. */
+/** Creates the keys of a run, and verifies their signatures. */
 public interface Keys extends SignatureCheck {
     /** A new identity; equal names give different ones. */
     Identity identity(String name);
@@ -21,7 +21,7 @@ public interface Keys extends SignatureCheck {
     /** An identity with the public key of a real one, whose signatures are of this run's kind. */
     Identity known(Identity real);
 
-    /** Those of production, from a seed: what is signed is the same in every run, and takes its time. */
+    /** The Ed25519 keys of production, derived from a seed. Their signatures are slow, and equal in every run. */
     final class RealKeys implements Keys {
         private record Claim(ClientId signer, ByteString message, ByteString signature) {}
 
@@ -57,9 +57,8 @@ public interface Keys extends SignatureCheck {
     }
 
     /**
-     * Signatures for simulations, a thousand times as fast as real ones: the holder of an {@link Identity} can sign with it, nobody
-     * else can, and everybody can verify. That they cannot be forged rests on no program looking at another's secret, which the
-     * simulated programs have no way to do.
+     * Simulated signatures, a thousand times as fast as real ones. Only the holder of an {@link Identity} can sign with
+     * it. They cannot be forged because no simulated program can read another's secret.
      */
     final class SimKeys implements Keys {
         private static final int SIGNATURE_BYTES = 64;

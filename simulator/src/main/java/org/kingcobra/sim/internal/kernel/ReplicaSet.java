@@ -1,12 +1,12 @@
 package org.kingcobra.sim.internal.kernel;
 
-/** Some of the seats of a group, a bit each: as many as the largest group has. */
+/** A set of replica ids, with one bit for each. It is large enough for the largest group. */
 public record ReplicaSet(long low, long high) {
     public static final ReplicaSet NONE = new ReplicaSet(0, 0);
     public static final ReplicaSet ALL = new ReplicaSet(-1, -1);
 
-    /** Seats that a set can hold. */
-    public static final int SEATS_MAX = 2 * Long.SIZE;
+    /** The number of ids that a set can hold. */
+    public static final int REPLICAS_MAX = 2 * Long.SIZE;
 
     public boolean has(int replicaId) {
         long half = replicaId < Long.SIZE ? low : high;

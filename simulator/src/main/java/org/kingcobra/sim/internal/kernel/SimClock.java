@@ -5,8 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.ArrayDeque;
 
 /**
- * One process's own time: a monotonic clock that may jump and run wrong, and the process itself, which may stand still. What a
- * process does, it does through here.
+ * The time of one process: a monotonic clock that may jump and drift. The process may be paused, so all its actions run
+ * through this class.
  */
 public final class SimClock {
     private static final long MILLION = 1_000_000;
@@ -22,13 +22,13 @@ public final class SimClock {
         this.queue = queue;
     }
 
-    /** What this clock shows. */
+    /** The time on this clock. */
     public long nowMicros() {
         long passed = queue.nowMicros() - trueSinceMicros;
         return shownSinceMicros + (ratePpm == 0 ? passed : Math.multiplyExact(passed, MILLION + ratePpm) / MILLION);
     }
 
-    /** Lets something happen after a delay by this clock; earlier or later if the clock is set meanwhile. */
+    /** Runs an action after a delay by this clock. A later skew does not move the action. */
     public void after(long delayMicros, Runnable action) {
         queue.after(trueDelay(delayMicros), () -> run(action));
     }
@@ -39,7 +39,7 @@ public final class SimClock {
                 : -Math.floorDiv(-Math.multiplyExact(delayMicros, MILLION), MILLION + ratePpm);
     }
 
-    /** Lets the process do something, as soon as it does not stand still. */
+    /** Runs an action of the process, as soon as the process is not paused. */
     public void run(Runnable action) {
         if (paused) {
             waiting.add(action);
@@ -49,9 +49,9 @@ public final class SimClock {
     }
 
     /**
-     * Sets the clock forward and lets it go too fast or, below 0, too slow.
+     * Sets the clock forward and gives it a drift.
      *
-     * @param newRatePpm in parts of a million, above minus one million
+     * @param newRatePpm the drift in parts per million, above minus one million
      */
     public void skew(long newRatePpm, long jumpMicros) {
         checkArgument(newRatePpm > -MILLION, "expected a clock that goes on, got %s ppm", newRatePpm);
@@ -61,12 +61,12 @@ public final class SimClock {
         ratePpm = newRatePpm;
     }
 
-    /** The process stands still; its clock goes on. */
+    /** Pauses the process. Its clock goes on. */
     public void pause() {
         paused = true;
     }
 
-    /** The process goes on with what has waited for it. */
+    /** Resumes the process, and runs the actions that have waited. */
     public void resume() {
         paused = false;
         while (!paused && !waiting.isEmpty()) {
@@ -74,7 +74,7 @@ public final class SimClock {
         }
     }
 
-    /** The process has ended: nothing waits for it any more. */
+    /** Drops the waiting actions, because the process has ended. */
     public void forget() {
         paused = false;
         waiting.clear();

@@ -19,24 +19,24 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * One replica's disk. What is written is safe when a sync that was asked for later is confirmed, some virtual time after it was
- * asked for; what a crash leaves of the rest is one of the disk's outcomes.
+ * One replica's disk. Written data is durable once a later sync is confirmed, which takes some virtual time. A
+ * {@link DiskOutcome} decides how much of the rest survives a crash.
  */
 public final class SimDisk implements Storage {
     private static final long SYNC_LEAST_MICROS = 50;
     private static final long SYNC_MEAN_MICROS = 100;
     private static final long SLOWER = 100;
     private static final long RETRY_MICROS = 10_000;
-    /** How much of a file's end a sync that was not done loses at most, in bytes. */
+    /** The most bytes that a lost sync takes from the end of a file. */
     private static final int LOST_MAX_BYTES = 4_096;
 
-    /** Of a file's name, what stands before this says of which kind it is. */
+    /** The part of a file's name before this character is its kind. */
     private static final char KIND_ENDS = '-';
 
-    /** What the names of files with pages of a state begin with. */
+    /** The prefix of the files with pages of a state. */
     private static final String PAGES = "pages-";
 
-    /** What was written when a sync was asked for. */
+    /** The written files at the time when a sync was requested. */
     private record Content(long run, long number, NavigableMap<String, Writes> files) {}
 
     /** A file as the chain of its writes. Few files are ever read, so their bytes are joined only then. */
@@ -76,7 +76,7 @@ public final class SimDisk implements Storage {
     private final RandomStream random;
     private NavigableMap<String, Writes> written = new TreeMap<>();
     private NavigableMap<String, Writes> synced = new TreeMap<>();
-    /** When each file was begun, also of those that are gone, which a crash may bring back. */
+    /** The creation time of each file, also of deleted ones, which a crash may bring back. */
     private final Map<String, Long> begunMicros = new HashMap<>(); // never iterated
 
     /** For each file, the number of the first sync that covers its beginning. */
@@ -96,7 +96,7 @@ public final class SimDisk implements Storage {
     private long syncedNext;
     private long busyUntilMicros;
     private boolean full;
-    private long roomBytes = Long.MAX_VALUE;
+    private long capacityBytes = Long.MAX_VALUE;
     private boolean failing;
     private boolean slow;
     private boolean foundAllSynced = true;
@@ -108,7 +108,7 @@ public final class SimDisk implements Storage {
 
     @Override
     public Outcome append(String file, ByteString bytes) {
-        if (full || (roomBytes < Long.MAX_VALUE && use().bytes() + bytes.size() > roomBytes)) {
+        if (full || (capacityBytes < Long.MAX_VALUE && use().bytes() + bytes.size() > capacityBytes)) {
             refusals++;
             return Outcome.NO_SPACE;
         }
@@ -125,7 +125,7 @@ public final class SimDisk implements Storage {
         return failing ? Outcome.FAILED : Outcome.WRITTEN;
     }
 
-    /** Of a file, or of what all names of its kind begin with. */
+    /** The kind of a file, or of a prefix. */
     private Kind kind(String file) {
         for (Kind kind : kinds) {
             if (file.startsWith(kind.prefix)) {
@@ -190,7 +190,7 @@ public final class SimDisk implements Storage {
         // They were forgotten when they were moved.
     }
 
-    /** Makes safe what was written so far, and says so later; never, if there is a crash before. A failing disk is asked again. */
+    /** Makes all written data durable, and confirms that later unless a crash comes first. A failing disk retries. */
     public void sync(Runnable confirmed) {
         Content content = new Content(run, asked++, new TreeMap<>(written));
         long micros = SYNC_LEAST_MICROS + random.exponential(SYNC_MEAN_MICROS);
@@ -207,7 +207,7 @@ public final class SimDisk implements Storage {
             queue.after(RETRY_MICROS, () -> confirm(content, confirmed));
             return;
         }
-        if (content.number >= syncedNext) { // else a later one, which holds all of this, was faster
+        if (content.number >= syncedNext) { // Otherwise a later sync, which covers this one, was faster.
             syncedNext = content.number + 1;
             synced = content.files;
             archivedBefore.values().removeIf(sync -> sync < syncedNext);
@@ -215,12 +215,12 @@ public final class SimDisk implements Storage {
         confirmed.run();
     }
 
-    /** Makes safe what was written so far, at once: what was there before the run. */
+    /** Makes all written data durable at once, as the contents from before the run. */
     public void settle() {
         synced = new TreeMap<>(written);
     }
 
-    /** What is on it at the moment, whether or not that is safe. */
+    /** The present contents of the disk, durable or not. */
     public DiskUse use() {
         long bytes = 0;
         long oldestMicros = Long.MAX_VALUE;
@@ -249,7 +249,7 @@ public final class SimDisk implements Storage {
         return written.containsKey(file) && begunBeforeSync.getOrDefault(file, -1L) < syncedNext;
     }
 
-    /** So many of the first ones are confirmed, or a later one is. */
+    /** The number of requested syncs that a confirmed sync covers. */
     public long syncsDone() {
         return syncedNext;
     }
@@ -259,12 +259,12 @@ public final class SimDisk implements Storage {
         return !full && !failing;
     }
 
-    /** The most that was ever written at once to a file of a kind, in bytes. */
+    /** The largest single write to a file of a kind, in bytes. */
     public int largestWrite(String kind) {
         return kind(kind).largestWrite;
     }
 
-    /** The most that a file of a kind ever held, in bytes. */
+    /** The largest size that a file of a kind has had, in bytes. */
     public int largestFile(String kind) {
         return kind(kind).largestFile;
     }
@@ -274,7 +274,7 @@ public final class SimDisk implements Storage {
         return failures;
     }
 
-    /** How many writes have found no room. */
+    /** How many writes a full disk has refused. */
     public long refusals() {
         return refusals;
     }
@@ -284,17 +284,17 @@ public final class SimDisk implements Storage {
         return delays;
     }
 
-    /** No room for more. */
+    /** A full disk refuses all writes. */
     public void setFull(boolean isFull) {
         full = isFull;
     }
 
-    /** All files together may have so many bytes; what is deleted makes room. */
-    public void setRoom(long bytes) {
-        roomBytes = bytes;
+    /** Limits the total size of all files. Deleting a file frees its bytes. */
+    public void setCapacity(long bytes) {
+        capacityBytes = bytes;
     }
 
-    /** Writes fail, having been done in part. */
+    /** A failing disk writes only a part of each append, and reports a failure. */
     public void setFailing(boolean isFailing) {
         failing = isFailing;
     }
@@ -303,12 +303,12 @@ public final class SimDisk implements Storage {
         slow = isSlow;
     }
 
-    /** The process dies: nothing is confirmed any more. What is left is told by one of the following. */
+    /** The process dies, and no pending sync is confirmed. {@link #apply} then decides which data is left. */
     public void halt() {
         run++;
     }
 
-    /** The process dies: exactly what was synced is left. */
+    /** The process dies, and exactly the synced data is left. */
     public void crash() {
         run++;
         written = new TreeMap<>(synced);
@@ -316,21 +316,20 @@ public final class SimDisk implements Storage {
         foundAllSynced = true;
     }
 
-    /** The process dies, and nothing else: all that was written is left, and as safe as it was. */
+    /** Only the process dies. All written data is left, and the unsynced part stays unsynced. */
     public void keepAll() {
         run++;
         foundAllSynced =
                 Maps.transformValues(written, Writes::bytes).equals(Maps.transformValues(synced, Writes::bytes));
     }
 
-    /** Whether all that was left by the last crash had been synced. */
+    /** Whether all data that the last crash left had been synced. */
     public boolean hasFoundAllSynced() {
         return foundAllSynced;
     }
 
     /**
-     * The process dies: of each file some of what was not synced is left, with the last bytes of that damaged; and of the files that
-     * were deleted some are back.
+     * The process dies. Each file keeps some of its unsynced data, with a damaged end. Some deleted files come back.
      */
     public void tear() {
         run++;
@@ -358,7 +357,7 @@ public final class SimDisk implements Storage {
         return bytes.substring(0, random.below(bytes.size() + 1));
     }
 
-    /** With some bytes zeroed, as sectors that were never written, perhaps before others that were; nothing in every other case. */
+    /** In half of the cases zeroes some bytes, like sectors that were never written. */
     private ByteString damaged(ByteString bytes) {
         if (bytes.isEmpty() || random.below(2) == 0) {
             return bytes;
@@ -370,7 +369,7 @@ public final class SimDisk implements Storage {
                 .concat(bytes.substring(to));
     }
 
-    /** The process dies, and one bit flips in what was synced, and one in the archive. */
+    /** The process dies, and one bit flips in the synced files, and one in the archive. */
     public void rot() {
         crash();
         List<String> files =
@@ -391,7 +390,7 @@ public final class SimDisk implements Storage {
         return ByteString.copyFrom(bytes);
     }
 
-    /** The process dies, and the end of what was confirmed as synced, in each file, was not. */
+    /** The process dies, and each file loses the end of its data, although the sync was confirmed. */
     public void loseSynced() {
         crash();
         for (String file : new ArrayList<>(written.keySet())) {
@@ -417,9 +416,10 @@ public final class SimDisk implements Storage {
     }
 
     /**
-     * What a disk holds.
+     * The usage of a disk.
      *
-     * @param oldestMicros when the oldest of its files was begun, except pages of a state and the ring of votes, which stay longer
+     * @param oldestMicros the creation time of its oldest file, except pages of a state and the ring of votes, which
+     *     stay longer
      */
     public record DiskUse(long bytes, int files, long oldestMicros) {}
 

@@ -16,13 +16,13 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * What travels between nodes. Values travel as they are, since they cannot be changed; where a link corrupts one, it goes through
- * its bytes.
+ * A message between nodes. Messages are immutable, so they travel as objects. Only a corrupted one is encoded and
+ * decoded.
  */
 public sealed interface SimMessage {
     ByteString bytes();
 
-    /** What arrives when one bit flips on the way; nothing where that can be read as no message. */
+    /** The message after one bit has flipped; empty if it can no longer be decoded. */
     default Optional<SimMessage> corrupted(RandomStream random) {
         byte[] changed = bytes().toByteArray();
         if (changed.length > 0) {
@@ -40,10 +40,10 @@ public sealed interface SimMessage {
                                 || (areTrusted && ordering.message() instanceof Message.VoteMessage))));
     }
 
-    /** A message of this kind from bytes. */
+    /** Decodes a message of this kind. */
     Optional<SimMessage> read(ByteString bytes);
 
-    /** Between replicas. */
+    /** A message of the ordering protocol. */
     record Ordering(Message message) implements SimMessage {
         @Override
         public ByteString bytes() {
@@ -56,7 +56,7 @@ public sealed interface SimMessage {
         }
     }
 
-    /** Between replicas, about states. */
+    /** A message of state transfer. */
     record Transfer(TransferMessage message) implements SimMessage {
         @Override
         public ByteString bytes() {
@@ -104,11 +104,11 @@ public sealed interface SimMessage {
     }
 
     /**
-     * From a client: a question outside the order. Nobody signs it or the answer: who said so is known by the link, on which what
-     * was changed does not arrive.
+     * From a client: a fast read. It is not signed, because the link authenticates its sender and drops a corrupted
+     * one.
      *
-     * @param number of the client's reads
-     * @param minimum to be executed before the answer
+     * @param number its number among the client's reads
+     * @param minimum the sequence that the replica must have executed before it answers
      */
     record Read(long number, long minimum, RequestedOperation operation) implements SimMessage {
         @Override
@@ -122,7 +122,7 @@ public sealed interface SimMessage {
         }
     }
 
-    /** To a client: the replica has no room for its envelope. The link drops a corrupted one. */
+    /** To a client: the replica's pool has refused its envelope. The link drops a corrupted one. */
     record Refusal(Notice.Busy busy) implements SimMessage {
         @Override
         public ByteString bytes() {
@@ -135,7 +135,7 @@ public sealed interface SimMessage {
         }
     }
 
-    /** To a client. */
+    /** To a client: the response to a fast read. */
     record ReadAnswer(long number, ReadResponse answer) implements SimMessage {
         @Override
         public ByteString bytes() {

@@ -11,46 +11,44 @@ import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * Links between nodes: each message takes a while, may get lost, come twice, come changed or wait behind a partition or in a
- * clogged link. What happens to it is drawn from the network's own stream.
+ * The links between nodes. A message is delayed, and may be lost, duplicated, corrupted, cut off by a partition or held
+ * in a clogged link. Its fate is drawn from the network's own random stream.
  */
 public final class SimNetwork<M> {
-    /** A node that can be sent something. */
+    /** A node that receives messages. */
     @FunctionalInterface
     public interface Receiver<M> {
         void receive(int from, M message);
     }
 
-    /** What arrives of a message that a link changes; nothing where no message is left. */
+    /** Corrupts a message. The result is empty if no readable message is left. */
     @FunctionalInterface
     public interface Corruption<M> {
         Optional<? extends M> corrupt(M message, RandomStream random);
     }
 
-    
-
-    /** Whether two nodes can hear each other, by direction. */
+    /** Decides whether the messages of one node reach another. */
     @FunctionalInterface
     public interface Reachability {
         boolean reaches(int from, int to);
     }
 
-    /** What sits between a node and its links: hears first what comes to it, and says what leaves it. */
+    /** An interceptor between a node and its links, for both directions. */
     public interface Tap<M> {
-        /** Something came; {@link #handTo} brings it to the node behind. */
+        /** Gets a message for the node. {@link #handTo} passes it on. */
         void receive(int from, M message);
 
-        /** The node behind wants to send something; {@link #transmit} does it. */
+        /** Gets a message from the node. {@link #transmit} passes it on. */
         void send(int to, M message);
     }
 
-    /** Sees every message that is on its way, from any sender, and what becomes of one that a link changes. */
+    /** Sees every transmitted message, and also its corrupted form. */
     @FunctionalInterface
     public interface Wire<M> {
         void passes(int from, int to, M message);
     }
 
-    /** Nobody sits there. */
+    /** The tap that passes everything on. */
     private final class Untapped implements Tap<M> {
         private final int node;
 
@@ -108,17 +106,17 @@ public final class SimNetwork<M> {
         wire = newWire;
     }
 
-    /** From now on somebody sits between the node and its links. */
+    /** Puts an interceptor between the node and its links. */
     public void tap(int node, Tap<M> tap) {
         taps.set(node, tap);
     }
 
-    /** Nobody sits there any more. */
+    /** Removes the node's interceptor. */
     public void untap(int node) {
         taps.set(node, new Untapped(node));
     }
 
-    /** By sender, how much later than now a message leaves, because the sender is still at the work that leads to it. */
+    /** Sets, by sender, the delay before a message leaves, because the sender is still computing it. */
     public void setDepartures(IntToLongFunction micros) {
         departureMicros = micros;
     }
@@ -136,12 +134,12 @@ public final class SimNetwork<M> {
         reachability = newReachability;
     }
 
-    /** What one sends to the other waits from now on. */
+    /** Holds back the messages from one node to another. */
     public void clog(int from, int to) {
         clogged.putIfAbsent(new Link(from, to), new ArrayDeque<>());
     }
 
-    /** What has waited is on its way. */
+    /** Delivers the messages that were held back, and opens the link. */
     public void unclog(int from, int to) {
         Optional.ofNullable(clogged.remove(new Link(from, to)))
                 .ifPresent(waiting -> waiting.forEach(message -> deliver(from, to, message)));
@@ -159,7 +157,7 @@ public final class SimNetwork<M> {
         return corrupted;
     }
 
-    /** Whether anything that one has sent the other was damaged on its way. */
+    /** Whether the link has ever corrupted a message in this direction. */
     public boolean hasDamaged(int from, int to) {
         return damaged.contains(new Link(from, to));
     }
@@ -171,7 +169,7 @@ public final class SimNetwork<M> {
     /** Sends, past the tap of the sender. */
     public void transmit(int from, int to, M message) {
         wire.passes(from, to, message);
-        if (!reachability.reaches(from, to) || happens(policy.lossPpm())) {
+        if (!reachability.reaches(from, to) || drawsChance(policy.lossPpm())) {
             lost++;
             return;
         }
@@ -181,7 +179,7 @@ public final class SimNetwork<M> {
             return;
         }
         deliver(from, to, message);
-        if (happens(policy.duplicationPpm())) {
+        if (drawsChance(policy.duplicationPpm())) {
             duplicated++;
             deliver(from, to, message);
         }
@@ -195,7 +193,7 @@ public final class SimNetwork<M> {
         long delayMicros = departureMicros.applyAsLong(from)
                 + policy.delayLeastMicros()
                 + random.exponential(policy.delayMeanMicros());
-        if (happens(policy.corruptionPpm())) {
+        if (drawsChance(policy.corruptionPpm())) {
             corrupted++;
             damaged.add(new Link(from, to));
             corruption.corrupt(message, random).ifPresent(changed -> {
@@ -216,7 +214,7 @@ public final class SimNetwork<M> {
         receivers.get(to).receive(from, message);
     }
 
-    private boolean happens(int ppm) {
+    private boolean drawsChance(int ppm) {
         return ppm > 0 && random.below(LinkPolicy.MILLION) < ppm;
     }
 }

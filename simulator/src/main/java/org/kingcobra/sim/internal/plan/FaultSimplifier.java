@@ -12,9 +12,9 @@ import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
 
-/** For each fault some that do less, the mildest first; a caller that tries them again and again comes to an end. */
+/** Lists milder variants of a fault, the mildest first. Repeated simplification always ends. */
 public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
-    /** Round enough for people. */
+    /** A time span is not halved below this length. */
     private static final long SHORT_MICROS = 1_000;
 
     private FaultSimplifier() {}
@@ -67,7 +67,7 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
         return milder;
     }
 
-    /** Without one of the nodes. */
+    /** The partitions with one node fewer. */
     @Override
     public List<Fault> partition(Fault.Partition fault) {
         List<Fault> milder = new ArrayList<>();
@@ -103,7 +103,7 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
         return fewer;
     }
 
-    /** Damaged messages before doubled before lost before late. */
+    /** Removes corruption, duplication, loss or delay, in this order. */
     @Override
     public List<Fault> links(Fault.Links fault) {
         LinkPolicy policy = fault.policy();
@@ -158,7 +158,7 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
                 : List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behaviour.SILENT));
     }
 
-    /** Who says nothing is milder than who says everything twice. */
+    /** A silent replica is milder than twins. */
     @Override
     public List<Fault> twins(Fault.Twins fault) {
         return List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behaviour.SILENT));

@@ -29,8 +29,8 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * The default generator. It knows nothing of the protocol but its timeouts and what its messages are: an incident often begins just when an earlier one
- * has made the replicas change leaders, and a replica often crashes in the middle of what it says.
+ * Draws fault plans. It knows only the protocol's timeouts and kinds of messages. An incident often begins just when an
+ * earlier one has caused a leader change, and a replica often crashes in the middle of a broadcast.
  */
 public final class PlanGenerator {
     private static final List<Long> SHORT_MICROS = List.of(500L, 3_000L, 20_000L);
@@ -38,7 +38,7 @@ public final class PlanGenerator {
     private static final Set<Behaviour> DIVIDING =
             Sets.immutableEnumSet(Behaviour.EQUIVOCATOR, Behaviour.TWIN_PROPOSALS, Behaviour.COLLUSION);
 
-    private static final List<Behaviour> PATIENT = List.of(Behaviour.RECANTING, Behaviour.HOARDER);
+    private static final List<Behaviour> EXPLOITING_CRASHES = List.of(Behaviour.RECANTING, Behaviour.HOARDER);
 
     private final RandomStream random;
     private final Swarm swarm;
@@ -53,7 +53,7 @@ public final class PlanGenerator {
     public static FaultPlan generate(RandomStream random, Swarm swarm) {
         PlanGenerator plans = new PlanGenerator(random, swarm);
         plans.faults.add(new Links(TimeSpan.ever(), swarm.links()));
-        plans.addByzantineSeats();
+        plans.addByzantineReplicas();
         List<FaultKind> kinds = swarm.enabled().stream()
                 .filter(kind -> kind != FaultKind.BYZANTINE && kind != FaultKind.TWINS)
                 .toList();
@@ -63,19 +63,19 @@ public final class PlanGenerator {
         return new FaultPlan(plans.faults);
     }
 
-    /** Mostly all f of them, where there are any: fewer find less; and often by one plan, where there are several. */
-    private void addByzantineSeats() {
+    /** Mostly makes f replicas Byzantine, because fewer find fewer bugs. Several of them often collude. */
+    private void addByzantineReplicas() {
         if (!swarm.enabled().contains(FaultKind.BYZANTINE)) {
             return;
         }
-        int place = random.below(3); // the first leader, or the one after it, or anybody
-        int first = Math.min(place < 2 ? place : random.below(swarm.replicas()), swarm.replicas() - 1);
-        int apart = 1 + random.below(2); // in a row, or an honest one between them
+        int choice = random.below(3); // It is the first leader, the second, or any replica.
+        int first = Math.min(choice < 2 ? choice : random.below(swarm.replicas()), swarm.replicas() - 1);
+        int apart = 1 + random.below(2); // They are neighbours, or have an honest one between them.
         if (swarm.f() > 1 && random.below(3) == 0) {
             addColluders(first, apart);
             return;
         }
-        boolean areFewer = swarm.f() > 1 && random.below(3) == 0; // then others may forget votes
+        boolean areFewer = swarm.f() > 1 && random.below(3) == 0; // That leaves budget for amnesia.
         int byzantine = areFewer ? 1 + random.below(swarm.f()) : swarm.f();
         for (int i = 0; i < byzantine; i++) {
             int replicaId = (first + i * apart) % swarm.replicas();
@@ -90,7 +90,7 @@ public final class PlanGenerator {
         }
     }
 
-    /** Who divides the others over two values often shows the first one afterwards, whatever has become of it. */
+    /** A replica that splits the others over two values often falsifies its STOPDATA too. */
     private void addMisbehaviour(int replicaId, Behaviour behaviour) {
         TimeSpan window = lastingWindow();
         faults.add(new Byzantine(replicaId, window, behaviour));
@@ -98,13 +98,17 @@ public final class PlanGenerator {
         if (DIVIDING.contains(behaviour) && isFollowedUp) {
             faults.add(new Byzantine(replicaId, TimeSpan.ever(), Behaviour.FALSE_STOP_DATA));
         }
-        if (PATIENT.contains(behaviour) && isFollowedUp && swarm.enabled().contains(FaultKind.CRASH)) {
-            addWhatItWaitsFor(replicaId, behaviour, window.fromMicros());
+        if (EXPLOITING_CRASHES.contains(behaviour)
+                && isFollowedUp
+                && swarm.enabled().contains(FaultKind.CRASH)) {
+            addExploitedCrash(replicaId, behaviour, window.fromMicros());
         }
     }
 
-    /** Somebody votes and is gone for a while; or the next leader is, before what it has proposed is decided. */
-    private void addWhatItWaitsFor(int faulty, Behaviour behaviour, long at) {
+    /**
+     * Adds the crash that the behaviour exploits: of a replica after its WRITE, or of the next leader after its ACCEPT.
+     */
+    private void addExploitedCrash(int faulty, Behaviour behaviour, long at) {
         boolean isLeader = behaviour == Behaviour.HOARDER;
         int distance = isLeader ? 1 : 1 + random.below(swarm.replicas() - 1);
         int replicaId = (faulty + distance) % swarm.replicas();
@@ -120,10 +124,10 @@ public final class PlanGenerator {
         if (replicaId > 1 || random.below(4) > 0) {
             return random.pick(Behaviour.class);
         }
-        return replicaId == 1 ? Behaviour.FALSE_SYNC : random.pick(PATIENT);
+        return replicaId == 1 ? Behaviour.FALSE_SYNC : random.pick(EXPLOITING_CRASHES);
     }
 
-    /** They begin together, and some do something else besides. */
+    /** The colluders begin together, and some have a second behaviour. */
     private void addColluders(int first, int apart) {
         TimeSpan window = lastingWindow();
         for (int i = 0; i < swarm.f(); i++) {
@@ -135,7 +139,7 @@ public final class PlanGenerator {
         }
     }
 
-    /** Mostly for the whole run and beyond, so that the group must live with it. */
+    /** A span that lasts beyond the end of the faults, and mostly begins with the run. */
     private TimeSpan lastingWindow() {
         return random.below(3) > 0 ? TimeSpan.ever() : new TimeSpan(moment(), TimeSpan.EVER_MICROS);
     }
@@ -159,15 +163,15 @@ public final class PlanGenerator {
         return swarm.settings().leaderTimeoutMicros();
     }
 
-    /** At any time; or soon after an earlier incident; or when that has made the others change the leader. */
+    /** Draws any time, a time soon after an earlier incident, or the time of the leader change that it causes. */
     private long moment() {
-        long end = swarm.healAtMicros() * 19 / 20; // what begins later is over before it does anything
+        long end = swarm.healAtMicros() * 19 / 20; // A later fault would end before it has an effect.
         long at = random.below((int) end);
         int how = moments.isEmpty() ? 0 : random.below(4);
         if (how == 1) {
             at = random.pick(moments) + random.exponential(random.pick(SHORT_MICROS));
         } else if (how >= 2) {
-            long timeouts = 1L << random.below(3); // the leader timeout doubles
+            long timeouts = 1L << random.below(3); // The leader timeout doubles.
             at = random.pick(moments) + timeouts * timeoutMicros() + random.exponential(random.pick(SHORT_MICROS));
         }
         long within = at < end ? at : random.below((int) end);
@@ -175,19 +179,19 @@ public final class PlanGenerator {
         return within;
     }
 
-    /** From an instant to several timeouts. */
+    /** Draws a span from an instant to several timeouts long. */
     private TimeSpan window() {
         long from = moment();
         long mean = random.below(2) == 0 ? random.pick(SHORT_MICROS) : (1L << random.below(3)) * timeoutMicros();
         return new TimeSpan(from, Math.min(from + 1 + random.exponential(mean), TimeSpan.EVER_MICROS));
     }
 
-    /** The first leaders more often than others. */
+    /** Draws a replica, with a bias towards the first two leaders. */
     private int replicaId() {
         return random.below(3) == 0 ? random.below(Math.min(2, swarm.replicas())) : random.below(swarm.replicas());
     }
 
-    /** All but the first, which stays honest so that there is somebody to be served. */
+    /** Draws any client but the first, which stays honest so that liveness can be checked. */
     private int client() {
         return 1 + random.below(swarm.clients() - 1);
     }
@@ -196,7 +200,7 @@ public final class PlanGenerator {
         return random.below(2 * Skew.RATE_MAX_PPM + 1) - Skew.RATE_MAX_PPM;
     }
 
-    /** One seat; or several in a row; or all at once, as when the lights go out; or one again and again; or each leader in turn. */
+    /** Crashes one replica, two neighbours, all at once, one repeatedly, or each leader in turn. */
     private void addCrash() {
         int how = random.below(8);
         if (how == 2) {
@@ -221,7 +225,7 @@ public final class PlanGenerator {
         }
     }
 
-    /** It starts each time, and crashes over what it then does. */
+    /** Crashes a replica at the same step after each restart. */
     private void addCrashLoop() {
         int replicaId = replicaId();
         CrashPoint when = random.pick(CrashPoint.class);
@@ -236,8 +240,8 @@ public final class PlanGenerator {
     }
 
     /**
-     * One leader after the other goes as soon as it is locked on a value, perhaps alone, and is back when the next one has started:
-     * so the regency after that hears of several locks.
+     * Crashes one leader after the other as soon as it is locked, and restarts it after the next has begun. A later
+     * regency then sees several locks.
      */
     private void addLostLocks() {
         int first = replicaId();
@@ -253,8 +257,8 @@ public final class PlanGenerator {
     }
 
     /**
-     * At any time; or as a replica that was away for long catches up, which then crashes: often as it vouches for a state, of which
-     * its disk may lack something.
+     * Adds a disk fault at any time, or while a replica catches up. That replica then crashes, often as it signs a
+     * checkpoint that its disk may lack.
      */
     private void addDiskFault() {
         int replicaId = replicaId();
@@ -273,7 +277,7 @@ public final class PlanGenerator {
         faults.add(new DiskFault(replicaId, window, what));
     }
 
-    /** Half of the time what a disk should do. */
+    /** Draws an outcome that keeps the votes in at least half of the cases. */
     private DiskOutcome outcome() {
         return random.below(2) == 0 ? keepingAll() : random.pick(DiskOutcome.class);
     }
@@ -283,7 +287,7 @@ public final class PlanGenerator {
         return random.below(2) == 0 ? DiskOutcome.SYNCED_PREFIX : DiskOutcome.KILLED;
     }
 
-    /** One; or one after the other, others together each time, as long as it takes to change leaders (Twins, OPODIS 2021). */
+    /** Adds one partition, or a series of them that each last about one leader change (Twins, OPODIS 2021). */
     private void addPartitions() {
         if (random.below(2) == 0) {
             faults.add(new Partition(window(), groups()));
@@ -311,7 +315,7 @@ public final class PlanGenerator {
         }
         int moved = random.below(swarm.replicas());
         for (int side = 0; side < groups.size(); side++) {
-            if (groups.get(side).stream().noneMatch(node -> node < swarm.replicas())) { // and nobody would be cut off
+            if (groups.get(side).stream().noneMatch(node -> node < swarm.replicas())) { // Nobody would be cut off.
                 groups.get(side).add(moved);
                 groups.get(1 - side).remove((Integer) moved);
             }
@@ -347,7 +351,7 @@ public final class PlanGenerator {
                     window, from, (from + 1 + random.below(Math.max(1, swarm.replicas() - 1))) % swarm.replicas()));
             return;
         }
-        for (int to = 0; to < swarm.replicas(); to++) { // all it says comes late, to each at another time
+        for (int to = 0; to < swarm.replicas(); to++) { // All its messages are late, for each peer by another time.
             long until = window.untilMicros() + random.exponential(random.pick(SHORT_MICROS));
             if (to != from) {
                 faults.add(new Clog(new TimeSpan(window.fromMicros(), until), from, to));

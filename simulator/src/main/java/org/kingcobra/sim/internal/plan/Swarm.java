@@ -14,13 +14,13 @@ import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * What the faults of one run are drawn from. It is drawn anew for each run: where every run had a little of everything, none
- * would have much of anything (Groce et al., "Swarm testing", ISSTA 2012).
+ * The parameters from which the faults of one run are drawn. They are drawn anew for each run, so that each run has
+ * much of a few kinds (Groce et al., "Swarm testing", ISSTA 2012).
  *
  * @param enabled the kinds of faults in this run
- * @param incidents how many times something goes wrong; one incident is one or several faults
- * @param healAtMicros when faults end
- * @param links what links do all the time
+ * @param incidents the number of incidents, each of one or several faults
+ * @param healAtMicros the time at which the faults end
+ * @param links the policy of the links outside incidents
  */
 public record Swarm(
         int replicas,
@@ -34,10 +34,10 @@ public record Swarm(
     /** Operations in a schedule, of all clients together. */
     public static final int OPERATIONS = 100;
 
-    /** The least is less than most envelopes, the next holds a few of them. */
+    /** The smallest limit is below most envelopes, and the next holds a few of them. */
     private static final List<Integer> BATCH_BYTES_MAX = List.of(400, 3_000, 1 << 20, 1 << 20);
 
-    /** The least is less than what a few clients have under way. */
+    /** The smallest limit is below the number of envelopes that a few clients have in flight. */
     private static final List<Integer> PENDING_MAX = List.of(4, 16, 256);
 
     private static final int INCIDENTS_LEAST = 5;
@@ -71,10 +71,10 @@ public record Swarm(
                 enabled.add(kind);
             }
         }
-        enabled.remove(FaultKind.TWINS); // with BYZANTINE
-        enabled.remove(FaultKind.RESTART); // with CRASH
+        enabled.remove(FaultKind.TWINS); // It comes with BYZANTINE.
+        enabled.remove(FaultKind.RESTART); // It comes with CRASH.
         if (clients == 1) {
-            enabled.remove(FaultKind.CLIENT); // nobody would be left to be served
+            enabled.remove(FaultKind.CLIENT); // No honest client would be left.
         }
         if (enabled.isEmpty()) {
             enabled.add(FaultKind.CRASH);
@@ -93,7 +93,7 @@ public record Swarm(
                 .withTimersMicros(leaderTimeoutMicros, leaderTimeoutMicros / 2, 5 * leaderTimeoutMicros);
     }
 
-    /** Each one is on in most runs. Waits are shorter and longer than the delays of links. */
+    /** Each shortcut is on in most runs. The waits are both shorter and longer than the delays of links. */
     public static Shortcuts shortcuts(RandomStream random) {
         return new Shortcuts(
                 random.pick(List.of(0L, 100L, 1_000L, 5_000L)),

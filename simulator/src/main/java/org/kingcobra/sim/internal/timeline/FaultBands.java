@@ -10,9 +10,9 @@ import org.kingcobra.sim.internal.timeline.Timeline.Moment;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** What ails a node at a moment, for the ground of its column. */
+/** The faults that affect each node at each moment, for the background of its column. */
 final class FaultBands {
-    private static final Fault.Cases<List<Integer>> SEATS = new Concerned();
+    private static final Fault.Cases<List<Integer>> AFFECTED = new AffectedNodes();
 
     private final Scenario scenario;
     private final long healedMicros;
@@ -22,21 +22,21 @@ final class FaultBands {
         this.healedMicros = healedMicros;
     }
 
-    /** Sentences; none for a node that is well. */
+    /** A sentence for each fault that affects the node at this time. */
     List<String> at(int node, long atMicros) {
-        List<String> ails = new ArrayList<>();
+        List<String> faults = new ArrayList<>();
         for (Fault fault : scenario.plan().faults()) {
-            List<Integer> seats = fault instanceof Fault.ClientFault client
+            List<Integer> nodes = fault instanceof Fault.ClientFault client
                     ? List.of(scenario.replicas() + client.client())
-                    : fault.match(SEATS);
-            if (seats.contains(node) && during(fault).contains(atMicros)) {
-                ails.add(FaultDescriptions.what(fault, scenario.replicas()));
+                    : fault.match(AFFECTED);
+            if (nodes.contains(node) && during(fault).contains(atMicros)) {
+                faults.add(FaultDescriptions.what(fault, scenario.replicas()));
             }
         }
-        return ails;
+        return faults;
     }
 
-    /** When each fault begins that is not there from the start and is no moment of its own. */
+    /** A moment for the start of each lasting fault that begins during the run. */
     List<Moment> beginnings() {
         List<Moment> beginnings = new ArrayList<>();
         for (Fault fault : scenario.plan().faults()) {
@@ -69,8 +69,8 @@ final class FaultBands {
         return new TimeSpan(Math.min(window.fromMicros(), until), until);
     }
 
-    /** Whom a fault concerns by name; what concerns all links is told in the head of the page. */
-    private static final class Concerned implements Fault.Cases<List<Integer>> {
+    /** The nodes that a fault names. A fault of all links appears only in the head of the page. */
+    private static final class AffectedNodes implements Fault.Cases<List<Integer>> {
         @Override
         public List<Integer> crash(Fault.Crash fault) {
             return List.of();

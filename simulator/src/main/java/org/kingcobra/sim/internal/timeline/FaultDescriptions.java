@@ -18,7 +18,7 @@ final class FaultDescriptions implements Fault.Cases<String> {
         this.replicas = replicas;
     }
 
-    /** What goes wrong, and when. */
+    /** Describes a fault with its time. */
     static String of(Fault fault, int replicas) {
         return when(fault.during()) + ": " + what(fault, replicas);
     }
@@ -55,7 +55,7 @@ final class FaultDescriptions implements Fault.Cases<String> {
 
     @Override
     public String pause(Fault.Pause fault) {
-        return name(fault.replicaId()) + " stands still";
+        return name(fault.replicaId()) + " is paused";
     }
 
     @Override
@@ -90,7 +90,7 @@ final class FaultDescriptions implements Fault.Cases<String> {
 
     @Override
     public String clog(Fault.Clog fault) {
-        return "what " + name(fault.from()) + " sends to " + name(fault.to()) + " waits";
+        return "the messages from " + name(fault.from()) + " to " + name(fault.to()) + " are held back";
     }
 
     @Override
@@ -113,13 +113,13 @@ final class FaultDescriptions implements Fault.Cases<String> {
         return "client " + fault.client() + " is Byzantine: " + NodeNames.words(fault.what());
     }
 
-    /** Times and nodes as people call them. */
+    /** The names of times and nodes in a report. */
     static final class NodeNames {
         private static final long MICROS_PER_SECOND = 1_000_000;
 
         private NodeNames() {}
 
-        /** In seconds, to the microsecond. */
+        /** A time in seconds, to the microsecond. */
         static String time(long micros) {
             return String.format(Locale.ROOT, "%d.%06d s", micros / MICROS_PER_SECOND, micros % MICROS_PER_SECOND);
         }
@@ -132,11 +132,11 @@ final class FaultDescriptions implements Fault.Cases<String> {
             return node < replicas ? "replica " + node : "client " + (node - replicas);
         }
 
-        /** What is not plain about how replicas are run, to be appended. */
+        /** The differences from the plain deployment, each after a comma. */
         static String deployment(Deployment deployment) {
             String mode = deployment.durability() == Durability.DURABLE ? "" : ", " + deployment.durability();
             String clocks =
-                    deployment.clockMicros() == 0 ? "" : ", clocks told every " + time(deployment.clockMicros());
+                    deployment.clockMicros() == 0 ? "" : ", clock readings every " + time(deployment.clockMicros());
             return mode + clocks + (deployment.signsForReal() ? ", real signatures" : "");
         }
 

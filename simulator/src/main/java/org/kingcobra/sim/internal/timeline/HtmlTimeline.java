@@ -51,7 +51,7 @@ public final class HtmlTimeline {
             .catches-up { color: var(--catch-up); } .differs { color: var(--violate); font-weight: 600; }
             """;
 
-    /** Pixels; where they are more than the window has, the page scrolls. */
+    /** Widths in pixels. The page scrolls if the window is narrower. */
     private static final int TIME_WIDTH = 108;
 
     private static final int NODE_WIDTH = 120;
@@ -72,7 +72,7 @@ public final class HtmlTimeline {
     /**
      * The page about a run.
      *
-     * @param timeline what was written down in it
+     * @param timeline the observer of that run
      */
     public static String of(SimReport report, Timeline timeline) {
         return new HtmlTimeline(report, timeline).write();
@@ -128,7 +128,7 @@ public final class HtmlTimeline {
                         .append("</span>");
             }
         }
-        page.append("<span class=\"ails\">&nbsp;something ails the node: point at it&nbsp;</span></p>\n")
+        page.append("<span class=\"ails\">&nbsp;a fault affects the node: point at it&nbsp;</span></p>\n")
                 .append("<p class=\"legend\">Nodes in one line did it within two milliseconds: point at a word for its")
                 .append(" exact time. <code>executes 7 (2)</code>: batch 7 of two envelopes.</p>\n");
     }
@@ -195,12 +195,12 @@ public final class HtmlTimeline {
         page.append("<tr>");
         time(row.first().atMicros());
         for (int node = 0; node < columns(); node++) {
-            List<String> ails =
+            List<String> faults =
                     isShared(node) ? List.of() : bands.at(node, row.first().atMicros());
             page.append("<td");
-            if (!ails.isEmpty()) {
+            if (!faults.isEmpty()) {
                 page.append(" class=\"ails\" title=\"")
-                        .append(escaped(String.join("; ", ails)))
+                        .append(escaped(String.join("; ", faults)))
                         .append('"');
             }
             page.append('>');

@@ -18,9 +18,9 @@ import org.kingcobra.sim.workload.Workloads;
 
 /** The outcome of a run, in 5 to 15 lines and the details of a violation. */
 public final class ReportText {
-    /** Lines for faults: where there are more, the last says how many. */
+    /** The most lines for faults. The last one counts those that are left out. */
     static final int FAULT_LINES = 4;
-    /** Lines for violations: where there are more, the last says how many. */
+    /** The most lines for violations. The last one counts those that are left out. */
     static final int VIOLATION_LINES = 3;
 
     private final SimReport report;
@@ -30,7 +30,7 @@ public final class ReportText {
         this.report = report;
     }
 
-    /** All of it: how to replay the run comes last. */
+    /** The whole report. Its last line says how to replay the run. */
     public static List<String> lines(SimReport report) {
         ImmutableList.Builder<String> lines = ImmutableList.builder();
         if (!report.isClean()) {
@@ -53,7 +53,7 @@ public final class ReportText {
         return new ReportText(report).write();
     }
 
-    /** What was violated first, in words. */
+    /** The first violated invariant, with its name and statement. */
     public static String headline(SimReport report) {
         Violation first = report.violations().get(0);
         return "violates " + first.label() + ": " + first.statement();
@@ -61,11 +61,10 @@ public final class ReportText {
 
     /** One violation, with names for its node and time. */
     public static String line(Violation violation, int replicas) {
-        return violation.label() + " at " + NodeNames.time(violation.atMicros()) + ", "
-                + where(violation, replicas);
+        return violation.label() + " at " + NodeNames.time(violation.atMicros()) + ", " + where(violation, replicas);
     }
 
-    /** Without the time, for where that stands beside it. */
+    /** A violation's node, sequence and text, without its time. */
     static String where(Violation violation, int replicas) {
         String sequence = violation.sequence() == 0 ? "" : ", sequence " + violation.sequence();
         return NodeNames.node(violation.node(), replicas) + sequence + ": " + violation.what();
@@ -97,7 +96,7 @@ public final class ReportText {
                 .toList();
     }
 
-    /** Of each invariant the earliest first: the others say less that is new. */
+    /** Lists the earliest violation of each invariant first, because later ones add little. */
     private void violations(int replicas) {
         if (!report.isClean() && !report.violations().get(0).details().isEmpty()) {
             explained(replicas);
@@ -105,8 +104,8 @@ public final class ReportText {
         }
         List<Violation> all = new ArrayList<>();
         List<Violation> further = new ArrayList<>();
-        Set<String> told = new HashSet<>();
-        report.violations().forEach(violation -> (told.add(violation.invariant()) ? all : further).add(violation));
+        Set<String> listed = new HashSet<>();
+        report.violations().forEach(violation -> (listed.add(violation.invariant()) ? all : further).add(violation));
         all.addAll(further);
         if (all.isEmpty()) {
             lines.add("no violation");

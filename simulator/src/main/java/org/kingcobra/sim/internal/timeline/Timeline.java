@@ -45,16 +45,16 @@ import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.workload.OperationText;
 
-/** Writes down what happens in a run, to be shown. */
+/** Records the events of a run for its page. */
 public final class Timeline implements Observer {
-    /** Moments that are written down; a run of a schedule has some thousand. */
+    /** The most moments that are recorded. A usual run has a few thousand. */
     private static final int MOMENTS_MAX = 200_000;
 
     private final int replicas;
     private final List<Moment> moments = new ArrayList<>();
-    /** Each node's own words; repeated, they are no news. */
+    /** The messages that each node has sent, so that a repetition is not shown. */
     private final Set<Said> said = new HashSet<>();
-    /** Who came to what first, by sequence. */
+    /** By sequence, the first replica that executed it and its chain head. */
     private final TreeMap<Long, Head> heads = new TreeMap<>();
 
     private final Optional<OperationText> text;
@@ -74,12 +74,12 @@ public final class Timeline implements Observer {
         this.nodes = replicas;
     }
 
-    /** In order of time. */
+    /** The moments in order of time. */
     List<Moment> moments() {
         return ImmutableList.copyOf(moments);
     }
 
-    /** Replicas, and the clients that did something. */
+    /** The number of replicas and active clients. */
     int nodes() {
         return nodes;
     }
@@ -105,9 +105,6 @@ public final class Timeline implements Observer {
 
     private record Head(int replicaId, Digest digest) {}
 
-
-    
-
     private void proposes(long atMicros, int from, Vote vote, int envelopes) {
         String batch = envelopes == 0
                 ? " (empty)"
@@ -129,7 +126,7 @@ public final class Timeline implements Observer {
         }
     }
 
-    /** What a node says for itself, and not for the first time to somebody who missed it or was not there. */
+    /** Records a message that a node has signed itself, unless it is a repetition. */
     private void sayOnce(long atMicros, int from, Kind kind, Vote vote, String what) {
         Slot slot = vote.slot();
         String all = what + " of membership " + slot.membership() + ", regency " + slot.regency();
@@ -139,44 +136,57 @@ public final class Timeline implements Observer {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
-heard(sent.atMicros(), sent.from(), ordering.message());
-} else if (event instanceof ReceivedFromFaulty forged && forged.message() instanceof SimMessage.Ordering ordering) {
-// Only the receiver knows what a faulty replica has really sent.
-heard(forged.atMicros(), forged.from(), ordering.message());
-} else if (event instanceof Executed executed) {
-onExecuted(executed);
-} else if (event instanceof Restored restored) {
-onRestored(restored);
-} else if (event instanceof Signed signed) {
-onSigned(signed);
-} else if (event instanceof Answered answered) {
-onAnswered(answered);
-} else if (event instanceof Read read) {
-onRead(read);
-} else if (event instanceof CheckpointStable stable) {
-        add(stable.atMicros(), stable.replicaId(), Kind.EXECUTES, "checkpoint " + stable.sequence() + " is stable");
-    } else if (event instanceof Diverged diverged) {
-        add(diverged.atMicros(), diverged.replicaId(), Kind.DIFFERS, "finds that it has diverged from a quorum after " + diverged.sequence());
-    } else if (event instanceof Suspected suspected) {
-        add(suspected.atMicros(), suspected.replicaId(), Kind.REPORTS, "suspects " + NodeNames.node(suspected.suspect(), replicas) + ": " + suspected.reason());
-    } else if (event instanceof Blamed blamed) {
-onBlamed(blamed);
-} else if (event instanceof Reported reported) {
-onReported(reported);
-} else if (event instanceof Failed failed) {
-        add(failed.atMicros(), failed.replicaId(), Kind.FAILS, "stops: " + failed.error());
-    } else if (event instanceof Crashed crashed) {
-        add(crashed.atMicros(), crashed.replicaId(), Kind.FAILS, "crashes");
-    } else if (event instanceof Restarted restarted) {
-        add(restarted.atMicros(), restarted.replicaId(), Kind.FAILS, "starts again, on its disk: " + NodeNames.words(restarted.disk()));
-    } else if (event instanceof Healed healed) {
-        healedMicros = healed.atMicros();
+    public void on(SimEvent event) {
+        if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+            heard(sent.atMicros(), sent.from(), ordering.message());
+        } else if (event instanceof ReceivedFromFaulty forged
+                && forged.message() instanceof SimMessage.Ordering ordering) {
+            // Only the receiver knows what a faulty replica has really sent.
+            heard(forged.atMicros(), forged.from(), ordering.message());
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof Restored restored) {
+            onRestored(restored);
+        } else if (event instanceof Signed signed) {
+            onSigned(signed);
+        } else if (event instanceof Answered answered) {
+            onAnswered(answered);
+        } else if (event instanceof Read read) {
+            onRead(read);
+        } else if (event instanceof CheckpointStable stable) {
+            add(stable.atMicros(), stable.replicaId(), Kind.EXECUTES, "checkpoint " + stable.sequence() + " is stable");
+        } else if (event instanceof Diverged diverged) {
+            add(
+                    diverged.atMicros(),
+                    diverged.replicaId(),
+                    Kind.DIFFERS,
+                    "finds that it has diverged from a quorum after " + diverged.sequence());
+        } else if (event instanceof Suspected suspected) {
+            add(
+                    suspected.atMicros(),
+                    suspected.replicaId(),
+                    Kind.REPORTS,
+                    "suspects " + NodeNames.node(suspected.suspect(), replicas) + ": " + suspected.reason());
+        } else if (event instanceof Blamed blamed) {
+            onBlamed(blamed);
+        } else if (event instanceof Reported reported) {
+            onReported(reported);
+        } else if (event instanceof Failed failed) {
+            add(failed.atMicros(), failed.replicaId(), Kind.FAILS, "stops: " + failed.error());
+        } else if (event instanceof Crashed crashed) {
+            add(crashed.atMicros(), crashed.replicaId(), Kind.FAILS, "crashes");
+        } else if (event instanceof Restarted restarted) {
+            add(
+                    restarted.atMicros(),
+                    restarted.replicaId(),
+                    Kind.FAILS,
+                    "starts again, on its disk: " + NodeNames.words(restarted.disk()));
+        } else if (event instanceof Healed healed) {
+            healedMicros = healed.atMicros();
+        }
     }
-}
 
-private void onExecuted(Executed event) {
+    private void onExecuted(Executed event) {
         Digest head = event.execution().chainHead();
         String what =
                 "executes " + event.sequence() + " (" + event.envelopes().size() + "), head " + head.abbreviated();
@@ -215,7 +225,10 @@ private void onExecuted(Executed event) {
 
     private void onRestored(Restored event) {
         String what = "takes over the state after " + event.sequence();
-        compared(new Moment(event.atMicros(), event.replicaId(), Kind.CATCHES_UP, what), event.sequence(), event.chainHead());
+        compared(
+                new Moment(event.atMicros(), event.replicaId(), Kind.CATCHES_UP, what),
+                event.sequence(),
+                event.chainHead());
     }
 
     private void onSigned(Signed event) {
@@ -257,14 +270,8 @@ private void onExecuted(Executed event) {
         add(event.atMicros(), event.node(), Kind.ASKS, what + exchange(event.operation(), event.reply()));
     }
 
-    
-
-    
-
-    
-
     private void onBlamed(Blamed event) {
-ReplicaFault fault = event.fault();
+        ReplicaFault fault = event.fault();
         String what = "blames " + NodeNames.node(fault.replica(), replicas) + " for operation "
                 + fault.operation().orElseThrow().number() + ": " + NodeNames.words(fault.kind());
         add(event.atMicros(), event.node(), Kind.REPORTS, what);
@@ -276,21 +283,13 @@ ReplicaFault fault = event.fault();
         add(event.atMicros(), event.replicaId(), Kind.REPORTS, "holds proof of " + deed + " by " + against);
     }
 
-    
-
-    
-
-    
-
-    
-
     /**
-     * Something that a node did, or that was done to it.
+     * One event on the page.
      *
-     * @param node as on the network: seats, and after them clients
+     * @param node a replica, or a client after the replicas
      */
     record Moment(long atMicros, int node, Kind kind, String what) {
-        /** How it is shown. */
+        /** The style of a moment. */
         enum Kind {
             ORDERS,
             CHANGES_LEADER,
@@ -300,16 +299,16 @@ ReplicaFault fault = event.fault();
             FAILS,
             REPORTS,
             DIFFERS,
-            /** Begins to ail somebody. */
+            /** The start of a lasting fault. */
             FAULT,
             VIOLATES;
 
-            /** It is about more than one node. */
+            /** Whether the moment concerns more than one node. */
             boolean isWide() {
                 return this == FAULT || this == VIOLATES;
             }
 
-            /** There are many of these: the first to be left out. */
+            /** Whether such moments are frequent. They are the first to be left out. */
             boolean isOrdinary() {
                 return this == ORDERS || this == EXECUTES || this == ASKS;
             }

@@ -10,12 +10,12 @@ import org.kingcobra.sim.internal.timeline.Timeline.Moment;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.report.SimReport;
 
-/** Which moments are shown: all that are rare, and of the ordinary ones those around the first violation, or the last ones. */
+/** Chooses the moments of a page: all rare ones, and the ordinary ones around the first violation or at the end. */
 final class TimelineRows {
     /** Ordinary moments on one page. */
     static final int ORDINARY_MAX = 1_500;
-    /** Of them so many after the violation. */
-    private static final int ORDINARY_BEHIND = 200;
+    /** How many of them follow the violation. */
+    private static final int ORDINARY_AFTER = 200;
 
     private TimelineRows() {}
 
@@ -31,11 +31,11 @@ final class TimelineRows {
         int before = (int) ordinary.stream()
                 .filter(moment -> moment.atMicros() <= centreMicros)
                 .count();
-        int end = Math.min(ordinary.size(), before + ORDINARY_BEHIND);
+        int end = Math.min(ordinary.size(), before + ORDINARY_AFTER);
         int begin = Math.max(0, end - ORDINARY_MAX);
         List<Moment> shown = new ArrayList<>(ordinary.subList(begin, end));
         shown.addAll(rare);
-        shown.sort(Comparator.comparingLong(Moment::atMicros)); // stable: what happened first at a time comes first
+        shown.sort(Comparator.comparingLong(Moment::atMicros)); // The sort is stable, so equal times keep their order.
         return together(shown);
     }
 
@@ -43,7 +43,7 @@ final class TimelineRows {
         List<TimelineRow> rows = new ArrayList<>();
         for (Moment moment : moments) {
             int last = rows.size() - 1;
-            if (last >= 0 && rows.get(last).hasRoomFor(moment)) {
+            if (last >= 0 && rows.get(last).fits(moment)) {
                 rows.set(last, rows.get(last).with(moment));
             } else {
                 rows.add(TimelineRow.of(moment));
@@ -62,9 +62,9 @@ final class TimelineRows {
                         + violation.details().stream().map(line -> "\n" + line).collect(Collectors.joining()));
     }
 
-    /** One line of the page: what some nodes did at about the same time. */
+    /** One row of the page, with the moments of several nodes at about the same time. */
     record TimelineRow(List<Moment> moments) {
-        /** How far apart they may be. */
+        /** The largest distance between the moments of one row. */
         private static final long TOGETHER_MICROS = 2_000;
 
         TimelineRow {
@@ -84,8 +84,8 @@ final class TimelineRows {
                     ImmutableList.<Moment>builder().addAll(moments).add(next).build());
         }
 
-        /** What others do of the same kind may stand beside it: the order within a line tells nothing then. */
-        boolean hasRoomFor(Moment next) {
+        /** Whether the moment fits this row: it has the same kind, another node, and about the same time. */
+        boolean fits(Moment next) {
             return next.kind() == first().kind()
                     && !next.kind().isWide()
                     && next.atMicros() - first().atMicros() <= TOGETHER_MICROS

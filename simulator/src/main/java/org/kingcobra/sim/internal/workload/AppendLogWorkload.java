@@ -16,10 +16,12 @@ import org.kingcobra.sim.workload.Actor.Script;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
-/** A list that grows; each answer is the place of a line and a digest of all before it. Its state is a user's state machine. */
+/**
+ * An append-only list, written as a plain state machine. Each reply has the line's position and a digest of all lines
+ * so far.
+ */
 public final class AppendLogWorkload extends SingleServiceWorkload {
     private static final int LINE_BYTES_MAX = 200;
-
 
     public AppendLogWorkload() {
         this(Size.USUAL);
@@ -29,34 +31,31 @@ public final class AppendLogWorkload extends SingleServiceWorkload {
         super("append-log", 4, size);
     }
 
-
     @Override
     public Workload sized(Size other) {
         return new AppendLogWorkload(other);
     }
 
-    
-            @Override
-            Mount mount() {
-return Mount.of(Log::new);
-            }
+    @Override
+    Mount mount() {
+        return Mount.of(Log::new);
+    }
 
-            @Override
-            Actor actor(int client, RandomStream random) {
-                return new Script(
-                        size(),
-                        random,
-                        number -> TextOperations.operation(client + "." + number + "x".repeat(random.below(LINE_BYTES_MAX))));
-            }
+    @Override
+    Actor actor(int client, RandomStream random) {
+        return new Script(
+                size(),
+                random,
+                number -> TextOperations.operation(client + "." + number + "x".repeat(random.below(LINE_BYTES_MAX))));
+    }
 
-            @Override
-            Model model() {
-                List<Digest> chain = new ArrayList<>(List.of(Digest.ZERO));
-                return (service, command) -> Optional.of(modelled(chain, command));
-            }
-        
+    @Override
+    Model model() {
+        List<Digest> chain = new ArrayList<>(List.of(Digest.ZERO));
+        return (service, command) -> Optional.of(modelled(chain, command));
+    }
 
-    /** @param chain for each number of lines the digest of so many */
+    /** @param chain at each index, the digest of that many lines */
     private static Reply modelled(List<Digest> chain, Ordered command) {
         int lines = chain.size();
         chain.add(

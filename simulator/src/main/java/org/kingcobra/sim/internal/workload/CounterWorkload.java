@@ -18,11 +18,10 @@ import org.kingcobra.sim.workload.Actor.Script;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
-/** One number that everybody adds to: whatever is executed twice, left out or in another order shows in the next answer. */
+/** One counter that all clients add to. A duplicated, lost or reordered operation shows in the next reply. */
 public final class CounterWorkload extends SingleServiceWorkload {
     private static final int STEP_MAX = 9;
     private static final int ONE_IN_REFUSED = 8;
-
 
     public CounterWorkload() {
         this(Size.USUAL);
@@ -31,7 +30,6 @@ public final class CounterWorkload extends SingleServiceWorkload {
     private CounterWorkload(Size size) {
         super("counter", 4, size);
     }
-
 
     /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
     @Override
@@ -44,29 +42,27 @@ public final class CounterWorkload extends SingleServiceWorkload {
         return new CounterWorkload(other);
     }
 
-    
-        @Override
-        Mount mount() {
-return new Mount(TextOperations.TAG, "counter", CounterWorkload::service);
-        }
+    @Override
+    Mount mount() {
+        return new Mount(TextOperations.TAG, "counter", CounterWorkload::service);
+    }
 
-        @Override
-        Actor actor(int client, RandomStream random) {
-            return new Script(size(), random, number -> TextOperations.operation(words(random)));
-        }
+    @Override
+    Actor actor(int client, RandomStream random) {
+        return new Script(size(), random, number -> TextOperations.operation(words(random)));
+    }
 
-        @Override
-        Model model() {
-            long[] count = {0};
-            return (service, command) -> Optional.of(modelled(count, command));
-        }
-    
+    @Override
+    Model model() {
+        long[] count = {0};
+        return (service, command) -> Optional.of(modelled(count, command));
+    }
 
     private static String words(RandomStream random) {
         return (random.below(ONE_IN_REFUSED) == 0 ? "try " : "add ") + (1 + random.below(STEP_MAX));
     }
 
-    /** Who tries has added before she is refused: the host must undo it. */
+    /** A {@code try} adds and is then refused, so the executor must undo it. */
     private static Service service(StateSpace space) {
         ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
         return (command, context) -> {
@@ -80,7 +76,7 @@ return new Mount(TextOperations.TAG, "counter", CounterWorkload::service);
 
     private static Reply modelled(long[] count, Ordered command) {
         List<String> words = TextOperations.words(command);
-        if (words.size() < 2) { // the service throws where it is asked for nothing
+        if (words.size() < 2) { // The service throws for a command without an argument.
             return ServiceFailure.reply(new IndexOutOfBoundsException(), true);
         }
         long sum = count[0] + Long.parseLong(words.get(1));

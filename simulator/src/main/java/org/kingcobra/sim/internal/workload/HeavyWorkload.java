@@ -31,9 +31,8 @@ public final class HeavyWorkload extends SingleServiceWorkload {
     private static final int LARGE_OPERATIONS = 6;
     private static final int LARGE_OPERATIONS_TOGETHER = 3;
 
-    /** The steps stand in so many bytes at the start of a command. */
+    /** The length of the header that holds a command's steps. */
     private static final int HEADER_BYTES = 12;
-
 
     public HeavyWorkload() {
         this(Size.USUAL);
@@ -42,7 +41,6 @@ public final class HeavyWorkload extends SingleServiceWorkload {
     private HeavyWorkload(Size size) {
         super("heavy", 2, size);
     }
-
 
     @Override
     public boolean isHeavy() {
@@ -54,22 +52,20 @@ public final class HeavyWorkload extends SingleServiceWorkload {
         return new HeavyWorkload(other);
     }
 
-    
-            @Override
-            Mount mount() {
-return new Mount(TextOperations.TAG, "heavy", HeavyWorkload::service);
-            }
+    @Override
+    Mount mount() {
+        return new Mount(TextOperations.TAG, "heavy", HeavyWorkload::service);
+    }
 
-            @Override
-            Actor actor(int client, RandomStream random) {
-                return client == 0 && size().clients() > 1 ? script(size(), random, 0, 0) : heavyActor(random);
-            }
+    @Override
+    Actor actor(int client, RandomStream random) {
+        return client == 0 && size().clients() > 1 ? script(size(), random, 0, 0) : heavyActor(random);
+    }
 
-            @Override
-            Model model() {
-                return new Counting();
-            }
-        
+    @Override
+    Model model() {
+        return new Counting();
+    }
 
     private static final class Counting implements Model {
         private long count;

@@ -27,19 +27,20 @@ import org.kingcobra.sim.internal.check.Linearizability.Sequential;
 import org.kingcobra.sim.internal.check.Linearizability.Verdict;
 
 /**
- * I7 as clients see it: what they asked and were told, fast reads included, could have happened one operation at a time. What a
- * dishonest client signed, or nobody was told of, may take effect at any time after it was signed. What was ordered must fit the
- * group's order, so {@link OrderedRegister} lets each such operation follow only on the one ordered before it, which leaves the search
- * next to nothing to try but where among them the fast reads belong.
+ * I7 as clients see it: their history, with fast reads, is linearizable. An operation of a Byzantine client, or one
+ * without a reply, may take effect at any time after it was signed.
+ *
+ * <p>Ordered operations must fit the group's order, so {@link OrderedRegister} allows them only in that order. The
+ * search then only has to find the positions of the fast reads.
  */
 final class LinearRegisters implements Check {
-    /** Orders that are tried for each register; a correct history needs about as many as it has operations. */
+    /** The most steps of the search for each register. A correct history needs about one for each operation. */
     private static final long STEPS_MAX = 100_000;
 
     private record Asked(OperationId id, RequestedOperation operation) {}
 
-    private record Placed(
-            long place, long calledMicros, long returnedMicros, ByteString input, Optional<Reply> output) {}
+    private record OrderedOperation(
+            long position, long calledMicros, long returnedMicros, ByteString input, Optional<Reply> output) {}
 
     private final Violations findings;
     private final Order order;
@@ -54,19 +55,19 @@ final class LinearRegisters implements Check {
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Signed signed) {
-onSigned(signed);
-} else if (event instanceof Answered answered) {
-onAnswered(answered);
-} else if (event instanceof Read read) {
-onRead(read);
-} else if (event instanceof RunEnded ended) {
-onRunEnded(ended);
-}
-}
+    public void on(SimEvent event) {
+        if (event instanceof Signed signed) {
+            onSigned(signed);
+        } else if (event instanceof Answered answered) {
+            onAnswered(answered);
+        } else if (event instanceof Read read) {
+            onRead(read);
+        } else if (event instanceof RunEnded ended) {
+            onRunEnded(ended);
+        }
+    }
 
-private void onSigned(Signed event) {
+    private void onSigned(Signed event) {
         Envelope envelope = event.envelope();
         for (int i = 0; i < envelope.operations().size(); i++) {
             RequestedOperation operation = envelope.operations().get(i);
@@ -97,47 +98,47 @@ private void onSigned(Signed event) {
 
     private void onRunEnded(RunEnded event) {
         if (!findings.list().isEmpty()) {
-            return; // the order itself is in doubt
+            return; // The order itself is in doubt.
         }
         long began = 0;
         TreeMap<String, Long> counts = new TreeMap<>();
-        for (Placed placed : ordered()) {
-            began = Math.max(began, placed.calledMicros());
-            if (placed.returnedMicros() < began) {
-                return; // the order contradicts real time, as another invariant tells
+        for (OrderedOperation operation : ordered()) {
+            began = Math.max(began, operation.calledMicros());
+            if (operation.returnedMicros() < began) {
+                return; // The order contradicts real time, which another check reports.
             }
-            long number = counts.merge(Register.key(placed.input()), 1L, Long::sum);
-            OrderedRegister.Input input = new OrderedRegister.Input(number, placed.input());
-            history.add(new Operation<>(began, placed.returnedMicros(), input, placed.output()));
+            long number = counts.merge(Register.key(operation.input()), 1L, Long::sum);
+            OrderedRegister.Input input = new OrderedRegister.Input(number, operation.input());
+            history.add(new Operation<>(began, operation.returnedMicros(), input, operation.output()));
         }
         Verdict verdict = Linearizability.checkEach(
                 new OrderedRegister(), history, input -> Register.key(input.payload()), STEPS_MAX);
         if (verdict != Verdict.LINEARIZABLE) {
             String what = verdict == Verdict.NOT_LINEARIZABLE
-                    ? "what clients were told could not have happened one operation at a time"
-                    : "no order was found in which what clients were told could have happened";
+                    ? "the clients' history is not linearizable"
+                    : "the search for a linearization of the clients' history has reached its limit";
             findings.add(new Violation("I7", event.atMicros(), Violation.NOWHERE, 0, what));
         }
     }
 
-    private List<Placed> ordered() {
-        List<Placed> ordered = new ArrayList<>();
+    private List<OrderedOperation> ordered() {
+        List<OrderedOperation> ordered = new ArrayList<>();
         for (Asked one : asked) {
             long called = calledMicros.getOrDefault(one, 0L);
             Optional<Operation<OperationId, Reply>> answer = Optional.ofNullable(answers.get(one.id()));
-            order.placeOf(one.id(), one.operation())
-                    .ifPresent(place -> ordered.add(new Placed(
-                            place,
+            order.positionOf(one.id(), one.operation())
+                    .ifPresent(position -> ordered.add(new OrderedOperation(
+                            position,
                             called,
                             answer.map(Operation::returnedMicros).orElse(Linearizability.NEVER),
                             one.operation().payload(),
                             answer.flatMap(Operation::output))));
         }
-        ordered.sort(Comparator.comparingLong(Placed::place));
+        ordered.sort(Comparator.comparingLong(OrderedOperation::position));
         return ordered;
     }
 
-    /** One register whose ordered operations happen in their order; what is not ordered comes anywhere in between. */
+    /** One register whose ordered operations happen in their order. A fast read may come anywhere between them. */
     static final class OrderedRegister implements Sequential<OrderedRegister.State, OrderedRegister.Input, Reply> {
         private static final long UNORDERED = 0;
 
@@ -170,7 +171,7 @@ private void onSigned(Signed event) {
         }
     }
 
-    /** One register as it is when one operation follows the other. */
+    /** The sequential specification of one register. */
     static final class Register implements Sequential<String, ByteString, Reply> {
         /** The value of a register that nobody has written. */
         static final String UNSET = "unset";
@@ -186,7 +187,7 @@ private void onSigned(Signed event) {
             };
         }
 
-        /** Whether it asks a register for something. */
+        /** Whether the operation names a register. */
         static boolean isReadable(RequestedOperation operation) {
             return operation.service() == TextOperations.TAG
                     && TextOperations.words(operation.payload()).size() >= 2;

@@ -26,7 +26,7 @@ import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
-/** A few registers that are read, in order and outside it, written and compared-and-set; its history is judged by the search for a linear order. */
+/** A few registers with ordered reads, fast reads, writes and compare-and-set. Their history must be linearizable. */
 public final class RegisterWorkload extends SingleServiceWorkload {
 
     public RegisterWorkload() {
@@ -36,7 +36,6 @@ public final class RegisterWorkload extends SingleServiceWorkload {
     private RegisterWorkload(Size size) {
         super("register", 4, size);
     }
-
 
     /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
     @Override
@@ -49,38 +48,36 @@ public final class RegisterWorkload extends SingleServiceWorkload {
         return new RegisterWorkload(other);
     }
 
-    
-            @Override
-            Mount mount() {
-return new Mount(TextOperations.TAG, "register", RegisterService::new);
-            }
+    @Override
+    Mount mount() {
+        return new Mount(TextOperations.TAG, "register", RegisterService::new);
+    }
 
-            @Override
-            Actor actor(int client, RandomStream random) {
-                return new RegisterActor(size(), random);
-            }
+    @Override
+    Actor actor(int client, RandomStream random) {
+        return new RegisterActor(size(), random);
+    }
 
-            @Override
-            Model model() {
-                TreeMap<String, String> values = new TreeMap<>();
-                return (service, command) -> {
-                    List<String> words = TextOperations.words(command);
-                    if (words.size() < 2) { // the service throws where it is asked for nothing
-                        return Optional.of(ServiceFailure.reply(new IndexOutOfBoundsException(), true));
-                    }
-                    Register.Step step = Register.step(values.getOrDefault(words.get(1), Register.UNSET), words);
-                    values.put(words.get(1), step.value());
-                    return Optional.of(Reply.done(step.answer()));
-                };
+    @Override
+    Model model() {
+        TreeMap<String, String> values = new TreeMap<>();
+        return (service, command) -> {
+            List<String> words = TextOperations.words(command);
+            if (words.size() < 2) { // The service throws for a command without an argument.
+                return Optional.of(ServiceFailure.reply(new IndexOutOfBoundsException(), true));
             }
+            Register.Step step = Register.step(values.getOrDefault(words.get(1), Register.UNSET), words);
+            values.put(words.get(1), step.value());
+            return Optional.of(Reply.done(step.answer()));
+        };
+    }
 
-            @Override
-            List<Check> invariants(Violations findings, Order order) {
-                return List.of(new LinearRegisters(findings, order));
-            }
-        
+    @Override
+    List<Check> invariants(Violations findings, Order order) {
+        return List.of(new LinearRegisters(findings, order));
+    }
 
-    /** Asks registers, half of the time outside the order. */
+    /** Sends operations on registers. Half of its requests are fast reads. */
     static final class RegisterActor implements Actor {
         private static final int KEYS = 4;
         private static final int VALUES = 6;
@@ -129,7 +126,7 @@ return new Mount(TextOperations.TAG, "register", RegisterService::new);
 
         @Override
         public void answered(List<Reply> replies) {
-            // it would ask for the same whatever the answer
+            // Its requests do not depend on the replies.
         }
 
         @Override
@@ -138,7 +135,7 @@ return new Mount(TextOperations.TAG, "register", RegisterService::new);
         }
     }
 
-    /** The registers. It throws where it is asked for nothing, as a careless service does. */
+    /** The registers. The service throws for a command without an argument, as a careless service does. */
     static final class RegisterService implements Service {
         private final ReplicatedMap<String, String> values;
 

@@ -9,7 +9,7 @@ import org.kingcobra.bft.RequestedOperation;
 
 /** Operations as words, for people who read a failing run. */
 final class TextOperations {
-    /** Of a workload's only service. */
+    /** The tag of a workload's only service. */
     static final int TAG = Mount.FIRST_TAG;
 
     private static final Splitter WORDS = Splitter.on(' ');

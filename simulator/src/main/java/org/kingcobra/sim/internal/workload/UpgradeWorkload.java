@@ -160,12 +160,12 @@ public final class UpgradeWorkload implements Workload {
         @Override
         public List<Check> invariants(Violations findings, Model.Order order) {
             return List.of(event -> {
-if (event instanceof Executed executed) {
-for (ServiceStatus service : executed.host().services()) {
+                if (event instanceof Executed executed) {
+                    for (ServiceStatus service : executed.host().services()) {
                         versionsOf(service.tag()).putIfAbsent(service.sinceSequence(), service.versionInForce());
                     }
-}
-});
+                }
+            });
         }
 
         private NavigableMap<Long, Integer> versionsOf(int tag) {

@@ -5,7 +5,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.internal.group.TestCluster;
 
-/** Every behaviour of the catalogue, in the first leader's seat and in another, on calm and on rough links. */
+/** Every behaviour, in the first leader and in a follower, on reliable and on lossy links. */
 class BehaviourTest {
     private static final int SEEDS = 2;
 

@@ -26,7 +26,7 @@ import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The place of a faulty replica that is alone: a group with keys and nobody in it; what it sends of itself is written down. */
+/** The environment of one Byzantine replica without peers. It has the group's keys, and records the sent messages. */
 final class ByzantineFixture implements Environment {
     static final int FAULTY = 0;
     static final OrderSettings SETTINGS = OrderSettings.DEFAULT
@@ -59,7 +59,7 @@ final class ByzantineFixture implements Environment {
         return membership.sign(replicaId, identities.get(replicaId), kind, slot, digest);
     }
 
-    /** Of all that are not the faulty replica. */
+    /** A certificate that all replicas but the faulty one have signed. */
     Certificate certificate(SignedKind kind, Slot slot, Digest digest) {
         return Certificate.of(IntStream.range(1, identities.size())
                 .mapToObj(replicaId -> vote(replicaId, kind, slot, digest))

@@ -9,14 +9,14 @@ import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Several behaviours at once, begun and ended at any time, in as many seats as may be faulty, while links are cut and mended. */
+/** Up to f replicas with several behaviours that begin and end at any time, while links are cut and restored. */
 class ByzantineReplicaTest {
     private static final int SEEDS = 30;
     private static final long SOON_MICROS = 3_000_000;
     private static final int[] SIZES = {4, 4, 5, 6, 7, 10};
 
     @Test
-    void anyBehavioursOfAnyFSeatsAreSurvived() {
+    void anyBehavioursOfAnyFReplicasAreSurvived() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             survives(seed);
         }
@@ -38,9 +38,9 @@ class ByzantineReplicaTest {
     private static TestCluster run(int seed) {
         RandomStream random = RandomStream.named(seed, "liars");
         int replicas = SIZES[random.below(SIZES.length)];
-        TestCluster stage = new TestCluster(seed, TestCluster.Size.of(replicas), settings(random));
+        TestCluster cluster = new TestCluster(seed, TestCluster.Size.of(replicas), settings(random));
         if (random.below(2) == 0) {
-            stage.rough();
+            cluster.rough();
         }
         int first = random.below(replicas);
         for (int faulty = 0; faulty < new GroupSize(replicas).f(); faulty++) {
@@ -48,11 +48,11 @@ class ByzantineReplicaTest {
             for (int misbehaviour = random.below(4); misbehaviour >= 0; misbehaviour--) {
                 long from = random.below(3) == 0 ? random.exponential(SOON_MICROS / 10) : 0;
                 long to = random.below(3) == 0 ? from + random.exponential(SOON_MICROS) : TestCluster.FOREVER_MICROS;
-                stage.misbehavesBetween(replicaId, random.pick(Behaviour.class), from, to);
+                cluster.misbehavesBetween(replicaId, random.pick(Behaviour.class), from, to);
             }
         }
-        cut(stage, replicas, random);
-        return stage.run().settle();
+        cut(cluster, replicas, random);
+        return cluster.run().settle();
     }
 
     private static OrderSettings settings(RandomStream random) {
@@ -67,14 +67,14 @@ class ByzantineReplicaTest {
                 .withTimersMicros(200_000, 50_000, 500_000);
     }
 
-    private static void cut(TestCluster stage, int replicas, RandomStream random) {
+    private static void cut(TestCluster cluster, int replicas, RandomStream random) {
         long at = 0;
         for (int cuts = random.below(4); cuts > 0; cuts--) {
             long from = at + random.exponential(50_000);
             long to = from + random.exponential(400_000);
             int side = random.below(1 << replicas);
             boolean isOneWay = random.below(3) == 0;
-            stage.reach(
+            cluster.reach(
                     from,
                     to,
                     (sender, receiver) -> sender >= replicas

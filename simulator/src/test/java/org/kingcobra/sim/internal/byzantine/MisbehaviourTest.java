@@ -47,12 +47,12 @@ class MisbehaviourTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4, 7, 31, 32, 100})
-    void whoDeceivesSomeDeceivesNeitherAllNorNobodyNorItself(int replicas) {
+    void theDeceivedPeersAreAProperSubsetWithoutTheReplicaItself(int replicas) {
         for (int seed = 0; seed < DRAWS; seed++) {
             ReplicaSet some = new BehaviourContext(new ByzantineFixture(seed, replicas)).somePeers();
             assertTrue(some.size() > 0 && some.size() < replicas - 1, some::toString);
             assertFalse(some.has(ByzantineFixture.FAULTY), some::toString);
-            for (int replicaId = replicas; replicaId < ReplicaSet.SEATS_MAX; replicaId++) {
+            for (int replicaId = replicas; replicaId < ReplicaSet.REPLICAS_MAX; replicaId++) {
                 assertFalse(some.has(replicaId), some::toString);
             }
         }
@@ -93,12 +93,12 @@ class MisbehaviourTest {
     }
 
     @Test
-    void theFirstLockOfASequenceIsRememberedWhateverLaterRegenciesMakeOfIt() {
+    void theFirstLockOfASequenceIsRememberedDespiteLaterRegencies() {
         ByzantineFixture environment = new ByzantineFixture(1, 4);
         OldLocks locks = new OldLocks(new BehaviourContext(environment));
         locks.heard(write(environment, 1, 0, OLD));
         assertEquals(List.of(), shown(locks, 0, 0, 9));
-        locks.heard(write(environment, 2, 0, OLD)); // with the faulty replica's a quorum
+        locks.heard(write(environment, 2, 0, OLD)); // With the faulty replica's vote they are a quorum.
         for (int replicaId = 1; replicaId < 4; replicaId++) {
             locks.heard(write(environment, replicaId, 1, NEW));
         }
@@ -133,30 +133,32 @@ class MisbehaviourTest {
         Hoarding misbehaviour = new Hoarding(new BehaviourContext(environment));
         Batch batch = Batch.of(List.of(ByteString.copyFromUtf8("one"), ByteString.copyFromUtf8("two")));
         Slot slot = new Slot(0, 0, 5);
-        Message.Propose honest =
-                new Message.Propose(environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, slot, batch.digest()), batch);
+        Message.Propose honest = new Message.Propose(
+                environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, slot, batch.digest()), batch);
         Message.Propose told = (Message.Propose) misbehaviour.instead(1, honest).get(0);
         assertEquals(List.of(told), misbehaviour.instead(2, honest));
         assertEquals(List.of(), misbehaviour.instead(3, honest));
         Digest value = told.vote().digest();
-        Message.VoteMessage own = new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.WRITE, slot, value));
+        Message.VoteMessage own =
+                new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.WRITE, slot, value));
         assertEquals(List.of(), misbehaviour.instead(1, own));
         misbehaviour.heard(1, new Message.VoteMessage(write(environment, 1, 0, value)));
         misbehaviour.heard(2, new Message.VoteMessage(write(environment, 2, 0, value)));
         assertEquals(List.of(), locksShown(environment, misbehaviour, 1));
         assertEquals(List.of(value.bytes()), locksShown(environment, misbehaviour, 2));
         Slot next = new Slot(0, 1, 5);
-        Message.VoteMessage helpful = new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, next, NEW));
+        Message.VoteMessage helpful =
+                new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, next, NEW));
         assertEquals(List.of(), misbehaviour.instead(1, helpful), "it would be decided");
-        Message.VoteMessage harmless =
-                new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
+        Message.VoteMessage harmless = new Message.VoteMessage(
+                environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
         assertEquals(List.of(harmless), misbehaviour.instead(1, harmless));
     }
 
     private static List<ByteString> locksShown(ByzantineFixture environment, Misbehaviour misbehaviour, long regency)
             throws InvalidProtocolBufferException {
-        Vote vote =
-                environment.vote(ByzantineFixture.FAULTY, SignedKind.STOP_DATA, new Slot(0, regency, 0), Digest.of(ByteString.EMPTY));
+        Vote vote = environment.vote(
+                ByzantineFixture.FAULTY, SignedKind.STOP_DATA, new Slot(0, regency, 0), Digest.of(ByteString.EMPTY));
         Message said = misbehaviour
                 .instead(1, new Message.StopData(new SignedStopData(vote, ByteString.EMPTY)))
                 .get(0);
@@ -165,13 +167,14 @@ class MisbehaviourTest {
                 .toList();
     }
 
-    /** It may have forgotten the first. */
+    /** The peer may have forgotten the first proposal. */
     @Test
-    void whoTellsWhereItStandsIsToldSomethingElse() {
+    void aPeerThatSendsAStatusGetsAnotherProposal() {
         ByzantineFixture environment = new ByzantineFixture(1, 4);
         Recantation misbehaviour = new Recantation(new BehaviourContext(environment));
         Message.Propose first = new Message.Propose(
-                environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()), Batch.EMPTY);
+                environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()),
+                Batch.EMPTY);
         assertEquals(List.of(first), misbehaviour.instead(1, first));
         misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 5, 0));
         assertEquals(List.of(), environment.ordering, "it has executed that");
@@ -223,13 +226,18 @@ class MisbehaviourTest {
         for (int seed = 0; seed < DRAWS; seed++) {
             ByzantineFixture environment = new ByzantineFixture(seed, 4);
             FalseSync misbehaviour = new FalseSync(new BehaviourContext(environment));
-            List<SignedStopData> proofs = List.of(stopData(environment, 0), stopData(environment, 1), stopData(environment, 2));
+            List<SignedStopData> proofs =
+                    List.of(stopData(environment, 0), stopData(environment, 1), stopData(environment, 2));
             Digest digest = Message.Sync.digest(proofs);
-            Message.Sync honest = new Message.Sync(environment.vote(ByzantineFixture.FAULTY, SignedKind.SYNC, REGENCY, digest), proofs);
+            Message.Sync honest = new Message.Sync(
+                    environment.vote(ByzantineFixture.FAULTY, SignedKind.SYNC, REGENCY, digest), proofs);
             List<Message> said = misbehaviour.instead(1, honest);
             Message.Sync sync = (Message.Sync) said.get(0);
             assertTrue(environment.membership().verifies(sync.vote()));
-            shown.add(sync.equals(honest) ? "as it is" : kind(sync)); // a faulty replica's choice may be the truth
+            shown.add(
+                    sync.equals(honest)
+                            ? "as it is"
+                            : kind(sync)); // The falsified value may equal the true one by chance.
             assertEquals(hidden(said), hidden(misbehaviour.instead(2, honest)), "another proposal to the next");
             assertBoundButProposedAnew(environment, said);
         }

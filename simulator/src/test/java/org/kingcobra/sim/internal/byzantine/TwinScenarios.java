@@ -9,8 +9,9 @@ import java.util.Map;
 import org.kingcobra.sim.internal.byzantine.TwinScenario.Round;
 
 /**
- * All scenarios of a small scope, by number: whose key is used twice, and for each round the partition and how long it lasts, a few
- * messages or a change of leaders. The leader of a regency is its seat's, so a twin in each seat is a twin that leads each regency.
+ * Enumerates all scenarios of a small scope. A scenario has the replica whose key is used twice, and for each round a
+ * partition and a length: a few messages or a leader change. The twins take each replica id in turn, so they lead each
+ * regency.
  */
 public final class TwinScenarios {
     private final int replicas;
@@ -19,8 +20,8 @@ public final class TwinScenarios {
     private final List<List<Integer>> partitions;
 
     /**
-     * @param sidesMax into how many sides the nodes may fall at once
-     * @param lengthsMicros how long a round may last
+     * @param sidesMax the most sides of a partition
+     * @param lengthsMicros the possible lengths of a round
      */
     public TwinScenarios(int replicas, int rounds, int sidesMax, List<Long> lengthsMicros) {
         checkArgument(rounds >= 1 && sidesMax >= 1, "expected rounds and sides, got %s, %s", rounds, sidesMax);
@@ -38,7 +39,7 @@ public final class TwinScenarios {
         return count;
     }
 
-    /** One of them, from 0. */
+    /** The scenario with this number, from 0. */
     public TwinScenario at(long number) {
         checkArgument(number >= 0 && number < count(), "expected less than %s, got %s", count(), number);
         long left = number / replicas;
@@ -52,7 +53,9 @@ public final class TwinScenarios {
         return new TwinScenario(replicas, (int) (number % replicas), chosen);
     }
 
-    /** Every way to put nodes on sides, where the names of the sides do not matter: each node on a side before it or the next one. */
+    /**
+     * All partitions of the nodes, ignoring the names of the sides. Each node joins an earlier side or opens the next.
+     */
     private static List<List<Integer>> partitions(int nodes, int sidesMax) {
         Map<List<Integer>, Integer> grown = new LinkedHashMap<>();
         grown.put(List.of(), 0);

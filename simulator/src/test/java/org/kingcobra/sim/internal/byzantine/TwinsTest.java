@@ -19,7 +19,7 @@ public class TwinsTest {
     private static final int SAMPLE = 60;
 
     @Test
-    void theScopeIsEverySeatPartitionAndLengthOnce() {
+    void theScopeIsEveryReplicaPartitionAndLengthOnce() {
         assertEquals(4 * 32 * 32 * 32, THREE_ROUNDS.count());
         assertEquals(4 * 104 * 104, TWO_ROUNDS.count());
         Set<TwinScenario> different = new HashSet<>();
@@ -79,8 +79,8 @@ public class TwinsTest {
 
     private static TestCluster survived(TwinScenario scenario, long seed) {
         try {
-            TestCluster stage = new TestCluster(seed, new TestCluster.Size(scenario.replicas(), 2, 4));
-            return stage.twins(scenario).survives();
+            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(scenario.replicas(), 2, 4));
+            return cluster.twins(scenario).survives();
         } catch (AssertionError e) {
             throw new AssertionError(scenario + ": " + e.getMessage(), e);
         }

@@ -15,7 +15,7 @@ import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.SimEvent.Blamed;
 import org.kingcobra.sim.check.SimEvent.ReplyReceived;
 
-/** I11: whom a client must blame. The faulty replica's signature counts; that of one of four says nothing of the truth. */
+/** I11: the replicas that a client must blame. A false reply needs a valid signature, and f+1 replies against it. */
 class BlameTest {
     private static final int CLIENT = 4;
 
@@ -34,22 +34,29 @@ class BlameTest {
                 execution, 0, attestation, SignedReplies.sign(fixture.replicas.get(replica), attestation));
     }
 
-    private void tell(int replica, SignedReply reply) {
-        fixture.checks.on(new ReplyReceived(fixture.nowMicros, CLIENT, replica, new OperationId(fixture.alice.id(), 1), reply));
+    private void receive(int replica, SignedReply reply) {
+        fixture.checks.on(
+                new ReplyReceived(fixture.nowMicros, CLIENT, replica, new OperationId(fixture.alice.id(), 1), reply));
     }
 
-    private void tell(int replica, long sequence, String leaf) {
-        tell(replica, reply(replica, sequence, leaf));
+    private void receive(int replica, long sequence, String leaf) {
+        receive(replica, reply(replica, sequence, leaf));
     }
 
     private void believe() {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
-        fixture.checks.on(new Answered(fixture.nowMicros, CLIENT, new OperationId(fixture.alice.id(), 1), List.of(Reply.DONE), ByteString.EMPTY));
+        fixture.checks.on(new Answered(
+                fixture.nowMicros,
+                CLIENT,
+                new OperationId(fixture.alice.id(), 1),
+                List.of(Reply.DONE),
+                ByteString.EMPTY));
     }
 
     private void blame(int replica) {
         OperationId operation = new OperationId(fixture.alice.id(), 1);
-        fixture.checks.on(new Blamed(fixture.nowMicros,
+        fixture.checks.on(new Blamed(
+                fixture.nowMicros,
                 CLIENT,
                 new ReplicaFault(
                         ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
@@ -71,41 +78,41 @@ class BlameTest {
     }
 
     @Test
-    void whoContradictsItsBatchBeforeOrAfterTheAnswerIsBelievedMustBeBlamed() {
-        tell(CheckFixture.FAULTY, 1, "false");
-        tell(0, 1, "truth");
-        tell(1, 1, "truth");
+    void aFalseReplyBeforeOrAfterTheAcceptedOneMustBeBlamed() {
+        receive(CheckFixture.FAULTY, 1, "false");
+        receive(0, 1, "truth");
+        receive(1, 1, "truth");
         believe();
         expectOwed(true);
     }
 
     @Test
-    void whoIsBlamedIsNotOwedIt() {
-        tell(0, 1, "truth");
-        tell(1, 1, "truth");
+    void blamingTheReplicaSatisfiesTheCheck() {
+        receive(0, 1, "truth");
+        receive(1, 1, "truth");
         believe();
-        tell(CheckFixture.FAULTY, 1, "false");
+        receive(CheckFixture.FAULTY, 1, "false");
         blame(CheckFixture.FAULTY);
         expectOwed(false);
     }
 
     @Test
     void nobodyNeedBeBlamedForAnAnswerThatNobodyBelieves() {
-        tell(0, 1, "truth");
-        tell(1, 1, "truth");
-        tell(CheckFixture.FAULTY, 1, "false");
+        receive(0, 1, "truth");
+        receive(1, 1, "truth");
+        receive(CheckFixture.FAULTY, 1, "false");
         expectOwed(false);
     }
 
     @Test
-    void whatIsNotSignedOrNotOfTheBatchOrNotContradictedByEnoughProvesNothing() {
-        tell(0, 1, "truth");
+    void aReplyThatIsUnsignedOrOfAnotherBatchOrContradictedByTooFewProvesNothing() {
+        receive(0, 1, "truth");
         believe();
-        tell(CheckFixture.FAULTY, 1, "false");
-        tell(1, 2, "truth of another batch");
-        tell(1, reply(CheckFixture.FAULTY, 1, "truth"));
+        receive(CheckFixture.FAULTY, 1, "false");
+        receive(1, 2, "truth of another batch");
+        receive(1, reply(CheckFixture.FAULTY, 1, "truth"));
         expectOwed(false);
-        tell(1, 1, "truth");
+        receive(1, 1, "truth");
         expectOwed(true);
     }
 }

@@ -27,7 +27,7 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 
-/** A user's counter that looks at what differs from replica to replica, as a clock or the order of a hash map does. */
+/** Services that depend on something that differs between replicas, such as a clock or the order of a hash map. */
 class BrokenServiceTest {
     private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(2, 8)
@@ -61,7 +61,8 @@ class BrokenServiceTest {
                 .get(0)
                 .what();
         assertTrue(
-                first.matches(".* came to '\\.\\.\\.said by \\d', replica \\d to '\\.\\.\\.said by \\d'; .*"), first);
+                first.matches(".* returned '\\.\\.\\.said by \\d', replica \\d returned '\\.\\.\\.said by \\d'; .*"),
+                first);
     }
 
     @Test
@@ -70,7 +71,7 @@ class BrokenServiceTest {
     }
 
     @Test
-    void statesThatDifferAreToldThoughNoReplyDiffers() {
+    void statesThatDifferAreReportedThoughNoReplyDiffers() {
         SimReport report = run(counter -> new Secretive(counter.incrementAndGet()));
         assertFalse(report.isClean());
         assertTrue(
@@ -96,13 +97,13 @@ class BrokenServiceTest {
 
     @Test
     void aReplicaThatAServiceHasMadeDivergeIsGivenTheStateOfTheOthers() {
-        int third = 3; // one machine is made first, for the model
+        int third = 3; // The first machine is made for the model.
         List<Integer> diverged = new ArrayList<>();
         SimReport report = run(counter -> new Slip(counter.incrementAndGet() == third), event -> {
-if (event instanceof Diverged divergedEvent) {
-diverged.add(divergedEvent.replicaId());
-}
-});
+            if (event instanceof Diverged divergedEvent) {
+                diverged.add(divergedEvent.replicaId());
+            }
+        });
         assertEquals(
                 "I1",
                 report.violations().get(0).invariant(),
@@ -130,7 +131,7 @@ diverged.add(divergedEvent.replicaId());
     }
 
     @Test
-    void whatAServiceSaysOfASnapshotThatItCannotReadIsTold() {
+    void theErrorOfAServiceThatCannotReadItsSnapshotIsReported() {
         int third = 3;
         // One of the eight batches before the checkpoint may hold nothing but the accusation.
         SimReport report = run(counter -> new Forgetful(counter.incrementAndGet() == third));
@@ -153,7 +154,15 @@ diverged.add(divergedEvent.replicaId());
 
     private static SimReport run(Factory factory, Observer watcher) {
         AtomicInteger instances = new AtomicInteger();
-        Scenario scenario = Scenario.builder().replicas(4).seed(1).workload("broken").settings(SETTINGS).load(new ClientLoad(1, 20, 1, 1_000)).healAtMicros(100_000).plan(new FaultPlan(List.of())).build();
+        Scenario scenario = Scenario.builder()
+                .replicas(4)
+                .seed(1)
+                .workload("broken")
+                .settings(SETTINGS)
+                .load(new ClientLoad(1, 20, 1, 1_000))
+                .healAtMicros(100_000)
+                .plan(new FaultPlan(List.of()))
+                .build();
         return Simulation.run(
                 scenario,
                 new StateMachineWorkload(
@@ -208,7 +217,7 @@ diverged.add(divergedEvent.replicaId());
 
         @Override
         public void restore(ByteString snapshot) {
-            // keeps what it has
+            // It keeps its state.
         }
     }
 
@@ -227,7 +236,7 @@ diverged.add(divergedEvent.replicaId());
         }
     }
 
-    /** It has looked at the wall. */
+    /** It reads the wall clock. */
     private static final class Timed extends Counter {
         Timed() {
             super(0, Integer.MAX_VALUE);
@@ -247,7 +256,7 @@ diverged.add(divergedEvent.replicaId());
         Unordered() {
             super(0, Integer.MAX_VALUE);
             for (int key = 0; key < KEYS; key++) {
-                map.put(new Object(), key); // hashed by where it is
+                map.put(new Object(), key); // It is hashed by identity.
             }
         }
 
@@ -272,7 +281,7 @@ diverged.add(divergedEvent.replicaId());
         }
     }
 
-    /** It writes what it does not read. */
+    /** Its snapshot holds data that it does not restore. */
     private static final class Forgetful extends Slip {
         Forgetful(boolean slips) {
             super(slips);
@@ -284,7 +293,7 @@ diverged.add(divergedEvent.replicaId());
         }
     }
 
-    /** One of its kind counts double, once. */
+    /** One of its instances counts one command twice. */
     private static class Slip extends Counter {
         private static final String SLIPS_AFTER = "5";
         private final boolean slips;

@@ -50,7 +50,10 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Four hosts of a counter, of which the last misbehaves, and two clients; histories are told to the checks by hand. */
+/**
+ * Four executors of a counter, of which the last is faulty, and two clients. A test passes events to the checks by
+ * hand.
+ */
 final class CheckFixture {
     static final int FAULTY = 3;
     static final Slot SLOT = new Slot(0, FAULTY, 1);
@@ -77,7 +80,7 @@ final class CheckFixture {
                     genesis.replicas().size(),
                     SETTINGS,
                     new ExecutionLimits(1, 1, 8, 1 << 20),
-                    new Seats(),
+                    new Replicas(),
                     bytes -> Optional.empty(),
                     (replica, reply) -> SignedReplies.verifyAnswer(reply, genesis, keys)
                             .toOptional()
@@ -95,7 +98,7 @@ final class CheckFixture {
             .toList();
     private final List<ReplicatedCell<Long>> hidden = new ArrayList<>();
     final TreeSet<Integer> amnesiac = new TreeSet<>();
-    /** Of these, those that do not know. */
+    /** The amnesiac replicas that do not know of their loss. */
     final TreeSet<Integer> deceived = new TreeSet<>();
 
     boolean keeps = true;
@@ -113,7 +116,7 @@ final class CheckFixture {
         return (service, command) -> Optional.of(Reply.done(Integer.toString(++count[0])));
     }
 
-    /** Something that no reply and no head of the chain tells of. */
+    /** Changes a replica's state in a way that no reply and no chain head shows. */
     void hide(int replicaId) {
         hidden.get(replicaId).set(1L);
     }
@@ -133,7 +136,7 @@ final class CheckFixture {
         return hosts.get(replicaId);
     }
 
-    /** An envelope that nobody has been told of. */
+    /** An envelope of which the checks get no event. */
     ByteString secretly(Identity client, long first, int count) {
         return new EnvelopeSigner(genesis.groupId(), client).sign(first, first, operations(count));
     }
@@ -152,9 +155,9 @@ final class CheckFixture {
         return bytes;
     }
 
-    /** Executes a batch at a seat and tells of it. */
+    /** Executes a batch at a replica, and passes the event to the checks. */
     void execute(int replicaId, ByteString... batch) {
-        tell(replicaId, List.of(batch), apply(replicaId, batch));
+        publish(replicaId, List.of(batch), apply(replicaId, batch));
     }
 
     void executeEverywhere(ByteString... batch) {
@@ -167,7 +170,7 @@ final class CheckFixture {
         return hosts.get(replicaId).apply(new DecidedBatch(hosts.get(replicaId).sequence() + 1, List.of(batch)));
     }
 
-    void tell(int replicaId, List<ByteString> batch, Execution execution) {
+    void publish(int replicaId, List<ByteString> batch, Execution execution) {
         List<ByteString> copied = batch.stream()
                 .map(ByteString::toByteArray)
                 .map(UnsafeByteOperations::unsafeWrap)
@@ -175,7 +178,7 @@ final class CheckFixture {
         checks.on(new Executed(nowMicros, replicaId, copied, execution, hosts.get(replicaId)));
     }
 
-    /** What a host would say had it come to other leaves. */
+    /** The same execution with other leaves. */
     static Execution saying(Execution execution, List<ByteString> leaves) {
         List<Execution.Answer> answers = new ArrayList<>();
         for (int i = 0; i < leaves.size(); i++) {
@@ -205,8 +208,8 @@ final class CheckFixture {
         return ids;
     }
 
-    /** A faulty replica in the last seat, and one that has forgotten something in the seat before, once that is said. */
-    private final class Seats implements ReplicaView {
+    /** The last replica is Byzantine. A test may make others amnesiac. */
+    private final class Replicas implements ReplicaView {
         @Override
         public boolean isFaulty(int replicaId) {
             return replicaId == FAULTY || amnesiac.contains(replicaId);
@@ -255,12 +258,12 @@ final class CheckFixture {
 
     /** Ends the run and demands that these were violated, and no others. */
     void expect(String... invariants) {
-        nowMicros += Completeness.TOLD_WITHIN_MICROS;
+        nowMicros += Completeness.REPORTED_WITHIN_MICROS;
         List<Violation> violations = end();
         assertEquals(Set.of(invariants), ids(violations), violations.toString());
     }
 
-    /** In the slot of which the faulty replica leads the regency. */
+    /** A vote in a regency that the faulty replica leads. */
     Vote vote(int replicaId, SignedKind kind, String value) {
         Digest digest = Digest.of(ByteString.copyFromUtf8(value));
         return membership.sign(replicaId, replicas.get(replicaId), kind, SLOT, digest);

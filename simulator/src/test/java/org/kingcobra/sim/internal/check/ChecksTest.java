@@ -44,13 +44,14 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.StateComparison.Determinism;
 
-/** Each invariant is told of a history that violates it, and finds that; and of one that does not, and is silent. */
+/** Each invariant finds a history that violates it, and accepts one that does not. */
 class ChecksTest {
     private final CheckFixture fixture = new CheckFixture();
 
     private void answer(Identity client, long first, String... results) {
         List<Reply> replies = List.of(results).stream().map(Reply::done).toList();
-        fixture.checks.on(new Answered(fixture.nowMicros, 4, new OperationId(client.id(), first), replies, ByteString.EMPTY));
+        fixture.checks.on(
+                new Answered(fixture.nowMicros, 4, new OperationId(client.id(), first), replies, ByteString.EMPTY));
     }
 
     private static ByteString leaf(Execution execution, int index) {
@@ -90,14 +91,14 @@ class ChecksTest {
     }
 
     @Test
-    void aReplicaThatTakesOverAStateOfNobodyDisagrees() {
+    void aReplicaThatRestoresAnUnknownStateDisagrees() {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
         fixture.checks.on(new Restored(5, 1, 1, Digest.ZERO));
         fixture.expect("I1");
     }
 
     @Test
-    void whatAFaultyReplicaExecutesIsNobodysBusiness() {
+    void theExecutionsOfAFaultyReplicaAreNotJudged() {
         ByteString one = fixture.signed(fixture.alice, 1, 1);
         fixture.execute(CheckFixture.FAULTY, fixture.signed(fixture.bob, 1, 1));
         fixture.execute(0, one);
@@ -115,15 +116,15 @@ class ChecksTest {
     }
 
     @Test
-    void anOperationThatComesToSomethingElseTheSecondTimeWasExecutedTwice() {
+    void anOperationWithAnotherResultTheSecondTimeWasExecutedTwice() {
         ByteString envelope = fixture.signed(fixture.alice, 1, 1);
         fixture.executeEverywhere(envelope);
         Execution again = fixture.apply(0, envelope);
-        fixture.tell(0, List.of(envelope), CheckFixture.saying(again, List.of(oneMore(again))));
+        fixture.publish(0, List.of(envelope), CheckFixture.saying(again, List.of(oneMore(again))));
         assertEquals("I3", fixture.checks.violations().get(0).invariant());
     }
 
-    /** An answer as it would be had the counter counted once more. */
+    /** The reply that the counter would give had it counted once more. */
     private static ByteString oneMore(Execution execution) {
         int size = leaf(execution, 0).size();
         byte[] bytes = leaf(execution, 0).toByteArray();
@@ -136,23 +137,23 @@ class ChecksTest {
         ByteString envelope = fixture.signed(fixture.alice, 1, 1);
         Execution honest = fixture.apply(0, envelope);
         Execution wrong = CheckFixture.saying(honest, List.of(oneMore(honest)));
-        fixture.tell(0, List.of(envelope), wrong);
+        fixture.publish(0, List.of(envelope), wrong);
         fixture.execute(1, envelope);
         fixture.execute(2, envelope);
         List<Violation> violations = fixture.end();
         assertEquals("I6", violations.get(0).invariant(), violations.toString());
-        assertTrue(violations.get(0).what().endsWith("came to '2' where it should come to '1'"));
+        assertTrue(violations.get(0).what().endsWith("returned '2' instead of '1'"));
     }
 
     @Test
-    void aClientThatIsToldOfAnotherResultIsFound() {
+    void aClientThatAcceptsAnotherResultIsFound() {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
         answer(fixture.alice, 1, "7");
         fixture.expect("I6");
     }
 
     @Test
-    void aClientThatIsToldOfWhatNobodyExecutedIsFound() {
+    void aClientThatAcceptsAReplyToAnUnexecutedOperationIsFound() {
         fixture.signed(fixture.alice, 1, 1);
         answer(fixture.alice, 1, "1");
         fixture.expect("I6");
@@ -173,7 +174,7 @@ class ChecksTest {
     }
 
     @Test
-    void aReplicaThatLacksWhatAClientWasToldOfIsFound() {
+    void aReplicaThatLacksAnAcknowledgedOperationIsFound() {
         ByteString envelope = fixture.signed(fixture.alice, 1, 1);
         fixture.execute(0, envelope);
         fixture.execute(1, envelope);
@@ -225,10 +226,14 @@ class ChecksTest {
     }
 
     @Test
-    void whoProposesWhatAClientSignedIsNoForger() {
+    void aLeaderThatProposesASignedEnvelopeIsNoForger() {
         Batch batch = Batch.of(List.of(fixture.signed(fixture.alice, 1, 1)));
         Vote proposal = fixture.membership.sign(
-                CheckFixture.FAULTY, fixture.replicas.get(CheckFixture.FAULTY), SignedKind.PROPOSE, CheckFixture.SLOT, batch.digest());
+                CheckFixture.FAULTY,
+                fixture.replicas.get(CheckFixture.FAULTY),
+                SignedKind.PROPOSE,
+                CheckFixture.SLOT,
+                batch.digest());
         fixture.checks.on(new Reported(1, 0, new Evidence.ForgedEnvelope(proposal, batch, 0)));
         assertEquals(Set.of("I10"), CheckFixture.ids(fixture.checks.violations()));
     }
@@ -236,7 +241,8 @@ class ChecksTest {
     @Test
     void evidenceAgainstTheFaultyReplicaIsWelcome() {
         Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a");
-        fixture.checks.on(new Reported(1, 0, new Evidence.Equivocation(one, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"))));
+        fixture.checks.on(new Reported(
+                1, 0, new Evidence.Equivocation(one, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"))));
         fixture.expect();
     }
 
@@ -259,7 +265,7 @@ class ChecksTest {
     }
 
     @Test
-    void whatGrowsBeyondItsLimitIsFound() {
+    void memoryUseBeyondItsLimitIsFound() {
         fixture.checks.on(new UsageSampled(1, 0, new ResourceUsage(17, 0, 0)));
         fixture.expect("I13");
         assertEquals(1, fixture.checks.violations().size());
@@ -271,10 +277,11 @@ class ChecksTest {
     }
 
     @Test
-    void whoStartsFromItsOlderSnapshotMayKnowItsVotesBehindBothUntilItHasComeToTheNewerAgain() {
+    void aReplicaThatStartsFromItsOlderSnapshotMayKeepMoreVotesUntilItReachesTheNewer() {
         ResourceUsage behindTwo = new ResourceUsage(0, 40, 0);
         fixture.checks.on(new CheckpointStable(1, 0, 16));
-        fixture.checks.on(new Started(2, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of())));
+        fixture.checks.on(new Started(
+                2, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of())));
         fixture.checks.on(new CheckpointStable(3, 0, 8));
         fixture.checks.on(new UsageSampled(3, 0, behindTwo));
         assertEquals(List.of(), fixture.checks.violations());
@@ -286,14 +293,14 @@ class ChecksTest {
     }
 
     @Test
-    void whatSomebodyKeepsWhoHasForgottenItsVotesIsBoundedToo() {
+    void theMemoryOfAnAmnesiacReplicaIsBoundedToo() {
         fixture.amnesiac.add(0);
         fixture.checks.on(new UsageSampled(1, 0, new ResourceUsage(17, 0, 0)));
         fixture.expect("I13");
     }
 
     @Test
-    void statesThatDifferAtTheEndAreFoundThoughNothingTellsOfThem() {
+    void statesThatDifferAtTheEndAreFoundThoughNoReplyShowsIt() {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
         fixture.hide(1);
         List<Violation> violations = fixture.end();
@@ -304,7 +311,7 @@ class ChecksTest {
     }
 
     @Test
-    void whoSuspectsACorrectReplicaIsFound() {
+    void aSuspicionOfACorrectReplicaIsFound() {
         fixture.checks.on(new Suspected(1, 0, CheckFixture.FAULTY, "misbehaves"));
         fixture.checks.on(new Suspected(1, CheckFixture.FAULTY, 0, "says so"));
         fixture.expect();
@@ -313,7 +320,7 @@ class ChecksTest {
     }
 
     @Test
-    void whoHasForgottenItsVotesIsAccusedNoMoreThanOthersUnlessItDoesNotKnow() {
+    void anAmnesiacReplicaMayBeAccusedOnlyIfItsLossIsUnnoticed() {
         fixture.amnesiac.add(1);
         fixture.deceived.add(1);
         fixture.checks.on(new Suspected(1, 0, 1, "says so"));

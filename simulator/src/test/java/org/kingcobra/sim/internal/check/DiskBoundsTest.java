@@ -18,12 +18,12 @@ import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 
-/** I13 of the disk of seat 0, which checkpoints make room on, or should. */
+/** I13 for the disk of replica 0, on which checkpoints should free space. */
 class DiskBoundsTest {
     private static final ByteString RECORD = ByteString.copyFrom(new byte[100]);
     private static final ResourceUsage NOTHING = new ResourceUsage(0, 0, 0);
 
-    /** So many have to settle after a checkpoint before nothing of an earlier one is needed. */
+    /** This many checkpoints must settle after one, before the files of earlier ones are obsolete. */
     private static final int SETTLED_AFTER = 4;
 
     private final CheckFixture fixture = new CheckFixture();
@@ -42,19 +42,20 @@ class DiskBoundsTest {
         return DiskBounds.snapshotFile(checkpoint * CheckFixture.SETTINGS.checkpointInterval());
     }
 
-    private void look() {
+    private void sample() {
         fixture.checks.on(new UsageSampled(fixture.queue.nowMicros(), 0, NOTHING));
     }
 
-    /** A new segment after each, as a log begins it; whether it deletes is the caller's business. */
+    /** Begins a new segment after each checkpoint, as a log does. The caller decides whether it deletes old ones. */
     private void checkpoint() {
         checkpoints++;
         disk.append(snapshot(checkpoints), RECORD);
         disk.append("log-" + checkpoints, RECORD);
-        fixture.checks.on(new CheckpointStable(fixture.queue.nowMicros(), 0, checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
+        fixture.checks.on(new CheckpointStable(
+                fixture.queue.nowMicros(), 0, checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
         disk.sync(() -> {});
         pass();
-        look();
+        sample();
     }
 
     private void checkpointAndDelete() {
@@ -94,10 +95,11 @@ class DiskBoundsTest {
     void aSnapshotThatIsNeverFinishedDoesNotExcuseAnOldFile() {
         disk.append("log-left", RECORD);
         for (int i = 0; i < 2 * (SETTLED_AFTER + 2); i++) {
-            fixture.checks.on(new CheckpointStable(fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
+            fixture.checks.on(new CheckpointStable(
+                    fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
             disk.sync(() -> {});
             pass();
-            look();
+            sample();
         }
         expectOnly("before the checkpoint at ");
     }
@@ -121,14 +123,15 @@ class DiskBoundsTest {
         }
         disk.setFailing(false);
         for (int i = 0; i < SETTLED_AFTER + 3; i++) {
-            fixture.checks.on(new CheckpointStable(fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
-            look();
+            fixture.checks.on(new CheckpointStable(
+                    fixture.queue.nowMicros(), 0, ++checkpoints * CheckFixture.SETTINGS.checkpointInterval()));
+            sample();
         }
         expectNothing();
     }
 
     @Test
-    void whatACrashLeavesIsToGoWhenAsMuchHasSettledAgain() {
+    void filesFromBeforeACrashMustGoWhenAsManyCheckpointsHaveSettledAgain() {
         disk.append("log-left", RECORD);
         pass();
         for (int i = 0; i < 3; i++) {
@@ -147,10 +150,11 @@ class DiskBoundsTest {
     void aSnapshotOfALaterCheckpointThatACrashLeavesMayStayUntilThatHasSettledAgain() {
         checkpoints = 7;
         disk.append(snapshot(8), RECORD);
-        fixture.checks.on(new CheckpointStable(fixture.queue.nowMicros(), 0, 8L * CheckFixture.SETTINGS.checkpointInterval()));
+        fixture.checks.on(
+                new CheckpointStable(fixture.queue.nowMicros(), 0, 8L * CheckFixture.SETTINGS.checkpointInterval()));
         pass();
         crashAndStart();
-        checkpoints = 4; // by a state of others who are behind
+        checkpoints = 4; // It gets a state from peers that lag.
         for (int i = 0; i < SETTLED_AFTER + 3; i++) {
             checkpointAndDelete();
         }
@@ -159,7 +163,8 @@ class DiskBoundsTest {
 
     private void crashAndStart() {
         fixture.checks.on(new Crashed(fixture.queue.nowMicros(), 0));
-        fixture.checks.on(new Started(fixture.queue.nowMicros(),
+        fixture.checks.on(new Started(
+                fixture.queue.nowMicros(),
                 0,
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of())));
     }
@@ -169,7 +174,7 @@ class DiskBoundsTest {
         for (int i = 0; i < 270; i++) {
             disk.append("log-0", RECORD);
         }
-        look();
+        sample();
         expectOnly("its disk keeps 27000 bytes in 1 files, of ");
     }
 }

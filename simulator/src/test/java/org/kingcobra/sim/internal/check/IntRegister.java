@@ -3,7 +3,7 @@ package org.kingcobra.sim.internal.check;
 import java.util.Optional;
 import org.kingcobra.sim.internal.check.Linearizability.Sequential;
 
-/** A register that is 0 at first: what is written is answered. */
+/** A register that is 0 at first. A write replies with its value. */
 final class IntRegister implements Sequential<Integer, Integer, Integer> {
     static final int READ = 0;
 

@@ -24,7 +24,7 @@ import org.kingcobra.sim.check.SimEvent.RequestArrived;
 import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 
-/** I18 and I19: common rules, and leaders who are left for nothing. Seat 0 leads first. */
+/** I18 and I19: the voters' common rules, and leaders that are replaced without a reason. Replica 0 leads first. */
 class LeadershipTest {
     private static final long TIMEOUT = CheckFixture.SETTINGS.leaderTimeoutMicros();
 
@@ -70,7 +70,7 @@ class LeadershipTest {
     }
 
     @Test
-    void aLeaderIsLeftWhoHasLetAnEnvelopeWait() {
+    void aLeaderThatLetsAnEnvelopeWaitMayBeLeft() {
         fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
@@ -86,7 +86,7 @@ class LeadershipTest {
     }
 
     @Test
-    void whatWasExecutedInTimeIsNoReason() {
+    void anEnvelopeThatWasExecutedInTimeIsNoReason() {
         ByteString envelope = fixture.signed(fixture.alice, 1, 1);
         fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, envelope));
         fixture.spent = true;
@@ -98,7 +98,7 @@ class LeadershipTest {
     }
 
     @Test
-    void aVoteThatComesToNothingIsAReason() {
+    void aVoteWithoutADecisionIsAReason() {
         write(1, new Slot(0, 0, 1));
         fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
@@ -106,13 +106,13 @@ class LeadershipTest {
     }
 
     @Test
-    void whoeverJoinsOthersNeedsNoReason() {
+    void aReplicaThatJoinsOthersNeedsNoReason() {
         fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT;
         suspect(1, 1);
         suspect(2, 1);
         stop(1, 1);
-        stop(2, 1); // the last seat misbehaves, and may have asked for anything
+        stop(2, 1); // The last replica is faulty, and may have asked for anything.
         expect();
     }
 
@@ -136,26 +136,30 @@ class LeadershipTest {
     }
 
     @Test
-    void whatAnEarlierRunHasDecidedMayBeSaidAtOnce() {
-        Vote vote = fixture.membership.sign(1, fixture.replicas.get(1), SignedKind.STOP, new Slot(0, 1, 0), Digest.ZERO);
+    void aStopThatAnEarlierRunLoggedMayBeSentAtOnce() {
+        Vote vote =
+                fixture.membership.sign(1, fixture.replicas.get(1), SignedKind.STOP, new Slot(0, 1, 0), Digest.ZERO);
         List<LogRecord> records = List.of(new LogRecord.Stopped(vote));
-        fixture.checks.on(new Started(0, 1, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records)));
+        fixture.checks.on(new Started(
+                0, 1, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records)));
         stop(1, 1);
         expect();
     }
 
     @Test
-    void whatWasSaidBeforeACrashWasSaidThoughTheDiskHasForgottenIt() {
+    void aStopFromBeforeACrashCountsThoughTheDiskHasLostIt() {
         stop(0, 1); // the leader itself
-        Vote earlier = fixture.membership.sign(0, fixture.replicas.get(0), SignedKind.STOP, new Slot(0, 0, 0), Digest.ZERO);
+        Vote earlier =
+                fixture.membership.sign(0, fixture.replicas.get(0), SignedKind.STOP, new Slot(0, 0, 0), Digest.ZERO);
         List<LogRecord> records = List.of(new LogRecord.Stopped(earlier));
-        fixture.checks.on(new Started(0, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records)));
+        fixture.checks.on(new Started(
+                0, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records)));
         stop(1, 1);
         expect("is not in its log"); // Only the lost record is reported, and not the follower's STOP.
     }
 
     @Test
-    void whatAFailingDiskHasHeldUpMayBeSaidLate() {
+    void aMessageThatAFailingDiskHasHeldUpMayBeSentLate() {
         fixture.disks.get(1).setFailing(true);
         fixture.disks.get(1).append("log-1", ByteString.copyFromUtf8("a record"));
         suspect(1, 1);
@@ -183,7 +187,8 @@ class LeadershipTest {
         judge(CheckFixture.FAULTY, Verdict.INVALID);
         expect();
         judge(2, Verdict.INVALID);
-        expect("I18 voters-are-consistent at 0 us, node 2, sequence 3: replica 2 takes a batch for INVALID, and replica 0 for VALID");
+        expect(
+                "I18 voters-are-consistent at 0 us, node 2, sequence 3: replica 2 takes a batch for INVALID, and replica 0 for VALID");
     }
 
     @Test
@@ -194,7 +199,7 @@ class LeadershipTest {
                         1,
                         List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(Digest.ZERO.bytes()))));
         fixture.apply(1, rejoin);
-        fixture.execute(1); // the first batch that the checks hear of
+        fixture.execute(1); // It is the first batch that the checks see.
         long first = 2L + CheckFixture.SETTINGS.window();
         write(1, new Slot(0, 0, first - 1));
         write(1, new Slot(1, 0, first));

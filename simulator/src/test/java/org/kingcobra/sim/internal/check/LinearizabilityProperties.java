@@ -15,7 +15,7 @@ import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.sim.internal.check.Linearizability.Operation;
 import org.kingcobra.sim.internal.check.Linearizability.Verdict;
 
-/** The search against trying every order there is. */
+/** Compares the search with trying every order. */
 class LinearizabilityProperties {
     private static final int OPERATIONS_MAX = 6;
     private static final int VALUES = 2;

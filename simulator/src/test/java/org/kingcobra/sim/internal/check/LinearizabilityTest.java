@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.sim.internal.check.Linearizability.Operation;
 import org.kingcobra.sim.internal.check.Linearizability.Verdict;
 
-/** The search, on histories of which everybody knows the answer. */
+/** The search, on histories with a known verdict. */
 class LinearizabilityTest {
     private static final long STEPS = 100_000;
 
@@ -40,12 +40,12 @@ class LinearizabilityTest {
     }
 
     @Test
-    void aReadBehindANewerOneMayNotGoBack() {
+    void aReadAfterANewerOneMayNotGoBack() {
         assertEquals(Verdict.NOT_LINEARIZABLE, judge(write(0, 100, 1), read(10, 20, 1), read(30, 40, 0)));
     }
 
     @Test
-    void aWriteThatNobodyWasToldOfMayTakeEffectLateOrNever() {
+    void aWriteWithoutAReplyMayTakeEffectLateOrNever() {
         assertEquals(Verdict.LINEARIZABLE, judge(unanswered(0, 1), read(10, 20, 0), read(30, 40, 1)));
         assertEquals(Verdict.LINEARIZABLE, judge(unanswered(0, 1), read(10, 20, 0), read(30, 40, 0)));
         assertEquals(Verdict.NOT_LINEARIZABLE, judge(unanswered(0, 1), read(10, 20, 1), read(30, 40, 0)));

@@ -18,19 +18,19 @@ import org.kingcobra.sim.check.SimEvent.Crashed;
 import org.kingcobra.sim.check.SimEvent.Reported;
 import org.kingcobra.sim.check.SimEvent.Started;
 
-/** I11: what a correct replica must report, and what it need not. */
+/** I11: the faults that a correct replica must report, and those that it need not. */
 class ReportsTest {
     private final CheckFixture fixture = new CheckFixture();
 
     @Test
-    void whoVotesTwiceBeforeOnesEyesMustBeReported() {
+    void aReplicaThatReceivesTwoVotesMustReportTheirSigner() {
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
         fixture.expect("I11");
     }
 
     @Test
-    void whoVotesTwiceBeforeDifferentEyesNeedNotBeReported() {
+    void twoVotesToDifferentReplicasNeedNoReport() {
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         hear(1, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "b"));
@@ -38,7 +38,7 @@ class ReportsTest {
     }
 
     @Test
-    void whoHasCrashedMayHaveForgottenWhatItHeard() {
+    void aCrashedReplicaMayForgetTheVotesThatItReceived() {
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         fixture.checks.on(new Crashed(1, 0));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
@@ -46,7 +46,7 @@ class ReportsTest {
     }
 
     @Test
-    void whoVotedTwiceAndWasReportedIsSettled() {
+    void aReportOfTheDoubleVoterSatisfiesTheCheck() {
         Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "a");
         Vote other = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "b");
         hear(0, one);
@@ -56,7 +56,7 @@ class ReportsTest {
     }
 
     @Test
-    void whatAFaultyReplicaReportsOrAnotherOneExcusesNobodyWhoHeardBoth() {
+    void anotherReplicasReportExcusesNoReplicaThatReceivedBothVotes() {
         Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "a");
         Vote other = fixture.vote(CheckFixture.FAULTY, SignedKind.ACCEPT, "b");
         hear(0, one);
@@ -67,7 +67,7 @@ class ReportsTest {
     }
 
     @Test
-    void whoHasForgottenEarlierRunsReportsWhatItHearsInThisOne() {
+    void anAmnesiacReplicaMustReportTheVotesOfItsPresentRun() {
         fixture.amnesiac.add(0);
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
@@ -75,7 +75,7 @@ class ReportsTest {
     }
 
     @Test
-    void whoHasRestartedReportsWhatItHearsFromThenOn() {
+    void aRestartedReplicaMustReportTheVotesSinceItsStart() {
         fixture.checks.on(new Crashed(1, 0));
         begin(0);
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
@@ -84,13 +84,14 @@ class ReportsTest {
     }
 
     private void begin(int replicaId) {
-        fixture.checks.on(new Started(fixture.nowMicros,
+        fixture.checks.on(new Started(
+                fixture.nowMicros,
                 replicaId,
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of())));
     }
 
     @Test
-    void whoJustHeardOfItHasTimeToReport() {
+    void aReplicaHasTimeToReportVotesThatHaveJustArrived() {
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
         assertEquals(List.of(), fixture.end());
@@ -113,7 +114,7 @@ class ReportsTest {
     }
 
     @Test
-    void proposalsOfWhatIsExecutedAreOfNoAccount() {
+    void proposalsForExecutedSequencesAreIgnored() {
         ByteString first = fixture.signed(fixture.alice, 1, 1);
         propose(0, first);
         fixture.executeEverywhere(first);
@@ -122,7 +123,7 @@ class ReportsTest {
     }
 
     @Test
-    void aProposalOfAForgedEnvelopeMustBeReportedByWhoJudgesIt() {
+    void aReplicaThatJudgesAForgedEnvelopeMustReportItsProposer() {
         propose(0, forged());
         fixture.expect("I11");
     }
@@ -134,7 +135,7 @@ class ReportsTest {
         fixture.expect();
     }
 
-    /** Her envelope with another signature, which is what it ends with. */
+    /** The envelope with a changed last byte, which belongs to its signature. */
     private ByteString forged() {
         byte[] bytes = fixture.secretly(fixture.alice, 1, 1).toByteArray();
         bytes[bytes.length - 1]++;
@@ -144,7 +145,11 @@ class ReportsTest {
     private void propose(int replicaId, ByteString envelope) {
         Batch batch = Batch.of(List.of(envelope));
         Vote vote = fixture.membership.sign(
-                CheckFixture.FAULTY, fixture.replicas.get(CheckFixture.FAULTY), SignedKind.PROPOSE, CheckFixture.SLOT, batch.digest());
+                CheckFixture.FAULTY,
+                fixture.replicas.get(CheckFixture.FAULTY),
+                SignedKind.PROPOSE,
+                CheckFixture.SLOT,
+                batch.digest());
         fixture.receivedFromFaulty(fixture.nowMicros, replicaId, new Message.Propose(vote, batch));
     }
 

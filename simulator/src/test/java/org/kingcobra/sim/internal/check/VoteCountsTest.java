@@ -24,7 +24,7 @@ class VoteCountsTest {
     }
 
     @Test
-    void everySeatOfTheLargestGroupCounts() {
+    void everyReplicaOfTheLargestGroupCounts() {
         for (int replicaId = 0; replicaId < LARGEST.n(); replicaId++) {
             counts.add(vote(replicaId, SignedKind.WRITE, 0, "a"));
         }

@@ -21,7 +21,7 @@ import org.kingcobra.sim.check.SimEvent.RequestArrived;
 import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 
-/** I15: four replicas say things by hand, the last of them a faulty replica. */
+/** I15, with hand-written votes of four replicas, of which the last is faulty. */
 class VoteSafetyCheckTest {
     private final CheckFixture fixture = new CheckFixture();
 
@@ -45,7 +45,7 @@ class VoteSafetyCheckTest {
         }
     }
 
-    /** After something has waited for long enough. */
+    /** Sends a STOP for which the replica has a reason. */
     private void stop(int replicaId, long regency) {
         fixture.checks.on(new RequestArrived(fixture.nowMicros, replicaId, fixture.secretly(fixture.alice, 1, 1)));
         fixture.nowMicros += CheckFixture.SETTINGS.leaderTimeoutMicros();
@@ -67,7 +67,7 @@ class VoteSafetyCheckTest {
         fixture.checks.on(new Started(fixture.nowMicros, replicaId, incarnation));
     }
 
-    /** Another incarnation, which knows that it has forgotten. */
+    /** Starts a new incarnation, which knows of its amnesia. */
     private void beginAnew(int replicaId) {
         Incarnation incarnation = new Incarnation(
                 Digest.of(ByteString.EMPTY), Roster.genesis(4), Optional.empty(), Optional.empty(), List.of());
@@ -114,7 +114,7 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whatFaultyReplicasSignIsTheirBusiness() {
+    void theVotesOfFaultyReplicasAreNotJudged() {
         say(write(CheckFixture.FAULTY, 0, "a"), write(CheckFixture.FAULTY, 0, "b"));
         stop(CheckFixture.FAULTY, 1);
         say(accept(CheckFixture.FAULTY, 0, "c"));
@@ -122,7 +122,7 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whoKnowsThatItHasForgottenKeepsThePromisesOfAllItsRuns() {
+    void aReplicaThatKnowsOfItsAmnesiaIsBoundByTheVotesOfAllItsRuns() {
         fixture.amnesiac.add(0);
         say(write(0, 0, "a"));
         beginAnew(0);
@@ -131,7 +131,7 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whoHasSignedACheckpointKnowsWhatLedToIt() {
+    void aReplicaThatSignedACheckpointMustKeepTheDecisionsBeforeIt() {
         checkpoint(0, 2);
         begin(0, decided(1), decided(2));
         checkpoint(1, 2);
@@ -146,7 +146,7 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whoseDiskHasForgottenAnEarlierRunKeepsThePromisesOfThisOne() {
+    void aReplicaWhoseDiskLostAnEarlierRunIsBoundByTheVotesOfThisOne() {
         fixture.amnesiac.add(0);
         fixture.deceived.add(0);
         say(write(0, 0, "a"));
@@ -158,7 +158,7 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whoHasForgottenItsVotesStillNeedsAQuorumOfOthers() {
+    void anAmnesiacReplicaStillNeedsAQuorumToAccept() {
         fixture.amnesiac.add(0);
         say(write(0, 0, "a"), accept(0, 0, "a"));
         expectOnly("knows of fewer than a quorum who wrote that");
@@ -209,14 +209,14 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whatWasSaidIsInTheLog() {
+    void everySentVoteIsInTheLog() {
         say(write(0, 0, "a"), write(1, 0, "a"), accept(0, 0, "a"));
         begin(0, new LogRecord.Wrote(write(0, 0, "a"), Batch.EMPTY));
         expectOnly("its ACCEPT in Slot[membership=0, regency=0, sequence=1] is not in its log");
     }
 
     @Test
-    void whoseDiskHasKeptEverythingBeginsNoOtherIncarnation() {
+    void aReplicaWithAnIntactDiskBeginsNoNewIncarnation() {
         begin(0);
         expectNothing();
         beginAnew(0);
@@ -224,7 +224,7 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whatAKilledReplicaFindsAndLosesAgainBindsItOnlyOnceItIsSaid() {
+    void anUnsyncedVoteThatAKilledReplicaFindsBindsItOnlyOnceItIsSent() {
         fixture.disks.get(0).append("log-1", ByteString.copyFromUtf8("not synced"));
         fixture.disks.get(0).keepAll();
         begin(
@@ -241,7 +241,7 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whatLiesBelowTheStateNeedsNoRecord() {
+    void aVoteBelowTheCheckpointNeedsNoRecord() {
         say(write(0, 0, "a"));
         Certificate checkpoint = Certificate.of(List.of(vote(1, SignedKind.CHECKPOINT, 0, 1, "state")));
         Incarnation incarnation =
@@ -251,7 +251,7 @@ class VoteSafetyCheckTest {
     }
 
     @Test
-    void whatAnEarlierIncarnationSaidNeedsNoRecordOfTheNextOne() {
+    void theVotesOfAnEarlierIncarnationNeedNoRecordInTheNext() {
         say(write(0, 0, "a"));
         Incarnation next = Incarnation.amnesiac(4, Digest.hasher().add(1).digest());
         fixture.amnesiac.add(0);

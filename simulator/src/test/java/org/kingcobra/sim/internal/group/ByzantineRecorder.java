@@ -21,7 +21,9 @@ import org.kingcobra.sim.check.SimEvent.Reported;
 import org.kingcobra.sim.check.SimEvent.Suspected;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** What has arrived of what faulty replicas said to peers, and what came of it: whom others accuse, blame or suspect, and what was ordered. */
+/**
+ * Records the messages of faulty replicas that have arrived, the accusations that followed, and the ordered envelopes.
+ */
 public final class ByzantineRecorder implements Observer {
     private record Said(int from, SimMessage message) {}
 
@@ -35,29 +37,19 @@ public final class ByzantineRecorder implements Observer {
     private final Map<ByteString, Long> ordered = new HashMap<>(); // never iterated
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof ReceivedFromFaulty received) {
-        said.add(new Said(received.from(), received.message()));
-    } else if (event instanceof Executed executed) {
-        executed.envelopes().forEach(envelope -> ordered.merge(envelope, executed.sequence(), Math::min));
-    } else if (event instanceof Blamed blamedEvent) {
-        blamed.add(blamedEvent.fault().replica());
-    } else if (event instanceof Suspected suspected) {
-        suspicions.add(new Suspicion(suspected.replicaId(), suspected.suspect(), suspected.reason()));
-    } else if (event instanceof Reported reported) {
-        evidence.add(reported.evidence());
+    public void on(SimEvent event) {
+        if (event instanceof ReceivedFromFaulty received) {
+            said.add(new Said(received.from(), received.message()));
+        } else if (event instanceof Executed executed) {
+            executed.envelopes().forEach(envelope -> ordered.merge(envelope, executed.sequence(), Math::min));
+        } else if (event instanceof Blamed blamedEvent) {
+            blamed.add(blamedEvent.fault().replica());
+        } else if (event instanceof Suspected suspected) {
+            suspicions.add(new Suspicion(suspected.replicaId(), suspected.suspect(), suspected.reason()));
+        } else if (event instanceof Reported reported) {
+            evidence.add(reported.evidence());
+        }
     }
-}
-
-
-
-    
-
-    
-
-    
-
-    
 
     public List<Evidence> evidence() {
         return evidence;
@@ -67,18 +59,18 @@ if (event instanceof ReceivedFromFaulty received) {
         return evidence.stream().map(Evidence::accused).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Whose answers honest clients have found to contradict what others say. */
+    /** The replicas that honest clients have blamed. */
     public Set<Integer> blamed() {
         return blamed;
     }
 
-    /** How often such a thing has arrived. */
+    /** How many such ordering messages of a replica have arrived. */
     public long count(int from, Predicate<Message> what) {
         return countAll(
                 from, message -> message instanceof SimMessage.Ordering ordering && what.test(ordering.message()));
     }
 
-    /** How often such a thing about states has arrived. */
+    /** How many such messages of state transfer have arrived. */
     public long countOfStates(int from, Predicate<TransferMessage> what) {
         return countAll(
                 from, message -> message instanceof SimMessage.Transfer transfer && what.test(transfer.message()));
@@ -90,17 +82,17 @@ if (event instanceof ReceivedFromFaulty received) {
                 .count();
     }
 
-    /** Whether some replica has executed the batch that it was in, from any sender. */
+    /** Whether some replica has executed a batch with this envelope. */
     public boolean wasOrdered(ByteString envelope) {
         return ordered.containsKey(envelope);
     }
 
-    /** Whether the envelope was ordered at all, and earlier than there. */
+    /** Whether the envelope was ordered before this sequence. */
     public boolean wasOrderedBefore(long sequence, ByteString envelope) {
         return ordered.getOrDefault(envelope, Long.MAX_VALUE) < sequence;
     }
 
-    /** Whether one replica has said of another that it is faulty, for such a reason. */
+    /** Whether one replica has suspected another, with a reason that contains this text. */
     public boolean isSuspected(int replicaId, int suspect, String why) {
         return suspicions.stream()
                 .anyMatch(one -> one.replicaId() == replicaId

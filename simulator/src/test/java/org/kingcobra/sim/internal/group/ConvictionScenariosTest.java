@@ -30,14 +30,23 @@ import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
-/** Groups with standbys, in which nobody but the shipped replicas and clients acts on proof. I24 checks whom they replace. */
+/** Groups with standbys, in which only the shipped replicas and clients act on proof. I24 checks each replacement. */
 @Tag("full")
 class ConvictionScenariosTest {
     private static final long HEAL_MICROS = 3_000_000;
     private static final TimeSpan THROUGHOUT = new TimeSpan(0, HEAL_MICROS);
 
     private static Scenario scenario(int voters, int standbys, long seed, List<Fault> faults) {
-        return Scenario.builder().replicas(voters + standbys).seed(seed).workload("counter").settings(TestCluster.SETTINGS).load(new ClientLoad(3, 30, 2, 100_000)).healAtMicros(HEAL_MICROS).plan(new FaultPlan(faults)).deployment(Scenario.Deployment.PLAIN.withStandbys(standbys)).build();
+        return Scenario.builder()
+                .replicas(voters + standbys)
+                .seed(seed)
+                .workload("counter")
+                .settings(TestCluster.SETTINGS)
+                .load(new ClientLoad(3, 30, 2, 100_000))
+                .healAtMicros(HEAL_MICROS)
+                .plan(new FaultPlan(faults))
+                .deployment(Scenario.Deployment.PLAIN.withStandbys(standbys))
+                .build();
     }
 
     private static SimReport run(Scenario scenario, Observer observer) {
@@ -53,7 +62,7 @@ class ConvictionScenariosTest {
 
     @ParameterizedTest
     @EnumSource(names = {"EQUIVOCATOR", "RECANTING", "FORGER", "DOUBLE_VOTER", "FALSE_REPLIES"})
-    void eachProvableBehaviourEndsInAReplacedSeatWhileClientsWork(Behaviour behaviour) {
+    void eachProvableBehaviourEndsInAReplacementWhileClientsWork(Behaviour behaviour) {
         for (int seed = 0; seed < TestCluster.seeds(2); seed++) {
             Scenario scenario = scenario(4, 1, seed, List.of(new Fault.Byzantine(0, THROUGHOUT, behaviour)));
             assertTrue(run(scenario).marks().has(Mark.STANDBY_TOOK_OVER), scenario::toString);
@@ -72,10 +81,12 @@ class ConvictionScenariosTest {
         List<Fault> faults = List.of(
                 new Fault.Crash(4, 1, CrashPoint.AT_ONCE), new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
         run(scenario(4, 2, 1, faults), event -> {
-if (event instanceof Sent sentEvent && sentEvent.message() instanceof SimMessage.Ordering sent && sent.message() instanceof Message.VoteMessage) {
-                    voters.add(sentEvent.from());
-                }
-});
+            if (event instanceof Sent sentEvent
+                    && sentEvent.message() instanceof SimMessage.Ordering sent
+                    && sent.message() instanceof Message.VoteMessage) {
+                voters.add(sentEvent.from());
+            }
+        });
         assertEquals(Set.of(0, 1, 2, 3, 5), voters);
     }
 
@@ -91,14 +102,16 @@ if (event instanceof Sent sentEvent && sentEvent.message() instanceof SimMessage
         TreeSet<Long> memberships = new TreeSet<>();
         Set<Integer> leaders = new TreeSet<>();
         run(scenario(4, 0, 1, faults).healingAt(9_000_000).with(new ClientLoad(3, 150, 1, 60_000)), event -> {
-if (event instanceof Sent sentEvent && sentEvent.message() instanceof SimMessage.Ordering sent && sent.message() instanceof Message.Propose proposal) {
-                    Slot slot = proposal.vote().slot();
-                    if (slot.membership() > 0) {
-                        memberships.add(slot.membership());
-                        leaders.add(sentEvent.from());
-                    }
+            if (event instanceof Sent sentEvent
+                    && sentEvent.message() instanceof SimMessage.Ordering sent
+                    && sent.message() instanceof Message.Propose proposal) {
+                Slot slot = proposal.vote().slot();
+                if (slot.membership() > 0) {
+                    memberships.add(slot.membership());
+                    leaders.add(sentEvent.from());
                 }
-});
+            }
+        });
         assertTrue(memberships.size() > 4, memberships::toString);
         assertEquals(Set.of(1, 2, 3), leaders);
     }

@@ -10,31 +10,34 @@ import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
-/** Crashes a leader, or a replica that is about to lead, at one step of the protocol, when so many peers were told of it. */
+/**
+ * Crashes a leader, or the next leader, at one step of the protocol, after a given number of peers have got its
+ * message.
+ */
 public final class CrashTrigger implements Observer {
-    /** What it does. */
+    /** The step at which the replica crashes. */
     public enum Step {
         PROPOSE,
         WRITE,
         ACCEPT,
-        /** Of what it has decided, before a client hears of it. */
+        /** It has executed a batch, and has not replied yet. */
         EXECUTION,
         /** Asks for the regency that it will lead. */
         STOP,
-        /** The others tell it what they know. */
+        /** It receives the others' STOPDATAs. */
         STOP_DATA,
         SYNC,
         CHECKPOINT,
         /** Has just cut its log. */
         STABLE;
 
-        /** Whether it is one that only a change of leaders brings about. */
+        /** Whether the step happens only in a leader change. */
         public boolean isOfLeaderChange() {
             return this == STOP || this == STOP_DATA || this == SYNC;
         }
 
-        /** Whether peers are told. */
-        public boolean isSaid() {
+        /** Whether the step is a message. */
+        public boolean isMessage() {
             return this != EXECUTION && this != STABLE;
         }
     }
@@ -46,7 +49,7 @@ public final class CrashTrigger implements Observer {
     private Runnable consequence = () -> {};
     private int leader;
     private int seen;
-    private boolean sprung;
+    private boolean hasFired;
 
     CrashTrigger(SimGroup group, int replicaId, Step step, int copies) {
         this.group = group;
@@ -64,26 +67,26 @@ public final class CrashTrigger implements Observer {
     }
 
     /** Whether it has happened. */
-    public boolean isSprung() {
-        return sprung;
+    public boolean hasFired() {
+        return hasFired;
     }
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Sent sent) {
-onSent(sent);
-} else if (event instanceof Executed executed) {
-        springIf(step == Step.EXECUTION && executed.replicaId() == replicaId);
-    } else if (event instanceof CheckpointStable stable) {
-        springIf(step == Step.STABLE && stable.replicaId() == replicaId);
+    public void on(SimEvent event) {
+        if (event instanceof Sent sent) {
+            onSent(sent);
+        } else if (event instanceof Executed executed) {
+            fireIf(step == Step.EXECUTION && executed.replicaId() == replicaId);
+        } else if (event instanceof CheckpointStable stable) {
+            fireIf(step == Step.STABLE && stable.replicaId() == replicaId);
+        }
     }
-}
 
-private void onSent(Sent event) {
+    private void onSent(Sent event) {
         if (event.message() instanceof SimMessage.Ordering ordering) {
             note(ordering.message());
-            if (!sprung && isStep(event.from(), event.to(), ordering.message())) {
-                told();
+            if (!hasFired && isStep(event.from(), event.to(), ordering.message())) {
+                countCopy();
             }
         }
     }
@@ -122,36 +125,32 @@ private void onSent(Sent event) {
         return regency % group.replicaCount() == replicaId;
     }
 
-    /** The message in hand is the last that leaves it, or, where nobody is to hear of it, does not. */
-    private void told() {
+    /** Counts one copy of the message. If no peer is to get it, the copy is dropped. */
+    private void countCopy() {
         seen++;
         if (copies == 0) {
-            group.network().tap(replicaId, new Nothing());
+            group.network().tap(replicaId, new Drop());
             group.after(0, () -> group.network().untap(replicaId));
         }
         if (seen >= copies) {
-            spring();
+            fire();
         }
     }
 
-    private void spring() {
-        sprung = true;
+    private void fire() {
+        hasFired = true;
         group.crash(replicaId);
         consequence.run();
     }
 
-    
-
-    
-
-    private void springIf(boolean isStep) {
-        if (isStep && !sprung && leader == replicaId) {
-            spring();
+    private void fireIf(boolean isStep) {
+        if (isStep && !hasFired && leader == replicaId) {
+            fire();
         }
     }
 
-    /** Swallows the message in hand. */
-    private static final class Nothing implements SimNetwork.Tap<SimMessage> {
+    /** Drops the current message. */
+    private static final class Drop implements SimNetwork.Tap<SimMessage> {
         @Override
         public void receive(int from, SimMessage message) {}
 

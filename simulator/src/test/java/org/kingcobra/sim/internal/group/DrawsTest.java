@@ -35,22 +35,20 @@ class DrawsTest {
             private long dueMicros;
 
             @Override
-public void on(SimEvent event) {
-if (event instanceof Signed signed) {
-onSigned(signed);
-} else if (event instanceof Answered answered) {
-                lacking.add(Math.max(0, dueMicros - answered.atMicros()));
+            public void on(SimEvent event) {
+                if (event instanceof Signed signed) {
+                    onSigned(signed);
+                } else if (event instanceof Answered answered) {
+                    lacking.add(Math.max(0, dueMicros - answered.atMicros()));
+                }
             }
-}
 
-private void onSigned(Signed event) {
+            private void onSigned(Signed event) {
                 String command = event.envelope().operations().get(0).payload().toStringUtf8();
                 long steps = Long.parseLong(command.substring("work".length()).strip());
                 assertTrue(steps >= 500_000, "expected a seed with an expensive client");
                 dueMicros = event.atMicros() + steps * CostModel.STEP_NANOS / 1_000;
             }
-
-            
         });
 
         assertEquals(List.of(0L, 0L), lacking, "its operation, and the one that ends the run");
@@ -78,8 +76,8 @@ private void onSigned(Signed event) {
 
     @Test
     void noReplicaBelievesAForgedLink() {
-        SimReport report = run(
-                "1:counter:" + SETTINGS + "1.4.1.1000000:5000000:within:byz,1,0-ever,FORGED_LINKS", event -> {});
+        SimReport report =
+                run("1:counter:" + SETTINGS + "1.4.1.1000000:5000000:within:byz,1,0-ever,FORGED_LINKS", event -> {});
 
         assertTrue(report.behaviours().getOrDefault(Behaviour.FORGED_LINKS, 0L) >= 4, "it has forged too few links");
     }

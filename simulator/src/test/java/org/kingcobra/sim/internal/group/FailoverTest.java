@@ -54,17 +54,17 @@ class FailoverTest {
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof Answered answered) {
-onAnswered(answered);
-} else if (event instanceof Sent sentEvent) {
-onSent(sentEvent);
-} else if (event instanceof Restored restored) {
-            restores++;
+        public void on(SimEvent event) {
+            if (event instanceof Answered answered) {
+                onAnswered(answered);
+            } else if (event instanceof Sent sentEvent) {
+                onSent(sentEvent);
+            } else if (event instanceof Restored restored) {
+                restores++;
+            }
         }
-}
 
-private void onAnswered(Answered event) {
+        private void onAnswered(Answered event) {
             pauseMicros = Math.max(pauseMicros, event.atMicros() - atMicros);
             atMicros = event.atMicros();
             long count = group.replica(2)
@@ -80,8 +80,6 @@ private void onAnswered(Answered event) {
                 pings += sent.message() instanceof Message.Ping ? 1 : 0;
             }
         }
-
-        
 
         void kill(int replicaId) {
             group.crash(replicaId);

@@ -14,49 +14,49 @@ class FaultBudgetTest {
     private static final Digest SECOND = Digest.hasher().add(2).digest();
     private static final Digest THIRD = Digest.hasher().add(3).digest();
 
-    private final TreeMap<Integer, Digest> seated = new TreeMap<>();
-    private final FaultBudget faulty = new FaultBudget(replicaId -> Optional.ofNullable(seated.get(replicaId)));
+    private final TreeMap<Integer, Digest> member = new TreeMap<>();
+    private final FaultBudget faulty = new FaultBudget(replicaId -> Optional.ofNullable(member.get(replicaId)));
 
     @Test
-    void aByzantineSeatStaysFaulty() {
+    void aByzantineReplicaStaysFaulty() {
         faulty.setByzantine(1);
-        seated.put(1, SECOND);
+        member.put(1, SECOND);
         assertTrue(faulty.contains(1) && faulty.isByzantine(1));
         assertEquals(1, faulty.count(4));
     }
 
     @Test
-    void anAmnesiacCountsUntilAnotherIncarnationIsSeated() {
+    void anAmnesiacCountsUntilAnotherIncarnationIsAMember() {
         faulty.forgets(1, FIRST);
         assertTrue(faulty.contains(1));
-        seated.put(1, FIRST); // it has not noticed
+        member.put(1, FIRST); // it has not noticed
         assertTrue(faulty.contains(1));
-        seated.put(1, SECOND);
+        member.put(1, SECOND);
         assertFalse(faulty.contains(1));
-        seated.remove(1);
+        member.remove(1);
         assertFalse(faulty.contains(1), "mended is mended");
     }
 
     @Test
     void aLaterIncarnationThatForgetsIsNoBetterThanTheFirst() {
-        seated.put(1, SECOND);
+        member.put(1, SECOND);
         faulty.forgets(1, SECOND);
         assertTrue(faulty.contains(1));
         assertFalse(faulty.isByzantine(1));
-        seated.put(1, THIRD);
+        member.put(1, THIRD);
         assertEquals(0, faulty.count(4));
     }
 
-    /** The second has noticed that the first forgot, and was not on its disk yet when it crashed: the first is there again. */
+    /** The second incarnation crashed before it was on the disk, so the amnesiac first one is back. */
     @Test
     void anIncarnationThatForgotIsNoBetterOnceTheNextOneIsForgotten() {
         faulty.forgets(1, FIRST);
         faulty.isDeceived(1);
         faulty.forgets(1, SECOND);
-        seated.put(1, FIRST);
+        member.put(1, FIRST);
         assertTrue(faulty.contains(1));
         assertFalse(faulty.isAccountable(1));
-        seated.put(1, THIRD);
+        member.put(1, THIRD);
         assertTrue(faulty.isAccountable(1));
     }
 }

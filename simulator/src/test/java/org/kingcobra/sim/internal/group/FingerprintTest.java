@@ -26,7 +26,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** Messages that differ in their type or in anything that they say have different fingerprints. */
+/** Messages that differ in their type or in any field have different fingerprints. */
 class FingerprintTest {
     private static final Digest DIGEST = Digest.of(text("a"));
     private static final Digest OTHER = Digest.of(text("b"));
@@ -53,7 +53,7 @@ class FingerprintTest {
     }
 
     @Test
-    void ofVotesEveryPartCounts() {
+    void everyFieldOfAVoteCounts() {
         allDiffer(Stream.of(
                         VOTE,
                         new Vote(SignedKind.ACCEPT, SLOT, DIGEST, 1, text("signed")),
@@ -67,7 +67,7 @@ class FingerprintTest {
     }
 
     @Test
-    void ofWhatReplicasSayTypeAndContentsCount() {
+    void theTypeAndContentsOfAnOrderingMessageCount() {
         allDiffer(Stream.<Message>of(
                         new Message.VoteMessage(VOTE),
                         new Message.Stop(VOTE),
@@ -95,7 +95,7 @@ class FingerprintTest {
     }
 
     @Test
-    void ofWhatReplicasSayAboutStatesTypeAndContentsCount() {
+    void theTypeAndContentsOfATransferMessageCount() {
         allDiffer(Stream.<TransferMessage>of(
                         new TransferMessage.AskCheckpoint(),
                         new TransferMessage.NewestCheckpoint(Optional.empty()),
@@ -111,7 +111,7 @@ class FingerprintTest {
     }
 
     @Test
-    void ofWhatClientsSayAndHearContentsCount() {
+    void theContentsOfRequestsAndRepliesCount() {
         SignedReply reply = SignedReply.newBuilder().setLeaf(text("12345678")).build();
         allDiffer(Stream.of(
                 new SimMessage.Request(text("12345678")),

@@ -120,7 +120,8 @@ class ForkAuditTest {
         assertEquals(List.of(), run.violations, () -> replay(seed, "faulty are " + run.faulty));
         GroupIdentities identities = run.group.identities();
         Path all = Files.createDirectory(folder.resolve("seed-" + seed));
-        ForkAudit audit = ForkAudit.of(folders(all, run), identities.membership().chain(), identities.keys());
+        ForkAudit audit =
+                ForkAudit.of(folders(all, run), identities.membership().chain(), identities.keys());
         OfflineVerifier stranger = new OfflineVerifier(identities.genesis(), identities.keys());
         for (ForkAudit.FaultyVoter named : audit.faulty()) {
             assertTrue(run.faulty.contains(named.fault().replica()), () -> replay(seed, audit));

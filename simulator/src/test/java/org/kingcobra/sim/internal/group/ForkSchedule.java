@@ -33,8 +33,9 @@ import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * A run with f+1 to 2f faulty seats, drawn from a seed. Each faulty key runs two unchanged replicas, one on each side of a
- * partition (Twins, OPODIS 2021). Honest replicas change sides, crash and restart. At the end the partition heals.
+ * A run with f+1 to 2f faulty replicas, drawn from a seed. Each faulty key runs two unchanged replicas, one on each
+ * side of a partition (Twins, OPODIS 2021). Honest replicas change sides, crash and restart. At the end the partition
+ * heals.
  */
 final class ForkSchedule {
     private static final long STEP_MICROS = 500;
@@ -42,7 +43,7 @@ final class ForkSchedule {
     private static final List<DiskOutcome> WHOLE_DISKS =
             List.of(DiskOutcome.SYNCED_PREFIX, DiskOutcome.KILLED, DiskOutcome.TORN);
 
-    /** One process. A faulty seat has two. */
+    /** One process. A faulty key has two. */
     private static final class Node {
         private final int replicaId;
         private final SimReplica replica;
@@ -72,7 +73,7 @@ final class ForkSchedule {
     private final List<Node> nodes = new ArrayList<>();
     private final SignedVotes signed = new SignedVotes(replicaId -> !faulty.contains(replicaId), violations::add);
 
-    /** The batches that honest replicas have executed, by sequence and seat. */
+    /** The batches that honest replicas have executed, by sequence and replica. */
     private final Table<Long, Integer, Set<List<Digest>>> executed = HashBasedTable.create();
 
     private boolean isSplit;
@@ -153,19 +154,19 @@ final class ForkSchedule {
 
     private final class Executions implements Observer {
         @Override
-public void on(SimEvent event) {
-if (event instanceof Executed executedEvent) {
-onExecuted(executedEvent);
-} else if (event instanceof Started started) {
-onStarted(started);
-} else if (event instanceof Failed failed) {
-onFailed(failed);
-} else if (event instanceof Diverged diverged) {
-onDiverged(diverged);
-}
-}
+        public void on(SimEvent event) {
+            if (event instanceof Executed executedEvent) {
+                onExecuted(executedEvent);
+            } else if (event instanceof Started started) {
+                onStarted(started);
+            } else if (event instanceof Failed failed) {
+                onFailed(failed);
+            } else if (event instanceof Diverged diverged) {
+                onDiverged(diverged);
+            }
+        }
 
-private void onExecuted(Executed event) {
+        private void onExecuted(Executed event) {
             if (!faulty.contains(event.replicaId())) {
                 executed.row(event.sequence())
                         .computeIfAbsent(event.replicaId(), any -> new HashSet<>())
@@ -179,13 +180,18 @@ private void onExecuted(Executed event) {
                     .mapToLong(entry -> entry instanceof LogRecord.Decided decided
                             ? decided.decision().sequence()
                             : 0)
-                    .reduce(event.incarnation().stable().map(Certificate::sequence).orElse(0L), Math::max);
+                    .reduce(
+                            event.incarnation()
+                                    .stable()
+                                    .map(Certificate::sequence)
+                                    .orElse(0L),
+                            Math::max);
             List.copyOf(executed.column(event.replicaId()).keySet()).stream()
                     .filter(sequence -> sequence > last)
                     .forEach(sequence -> executed.remove(sequence, event.replicaId()));
         }
 
-        /** A fork breaks what a replica relies on, so it may stop. */
+        /** A fork breaks a replica's assumptions, so it may stop. */
         private void onFailed(Failed event) {
             if (!faulty.contains(event.replicaId())) {
                 stops.add(event.error().replaceAll("[0-9a-f]{8,}|\\d+", "N"));
@@ -193,13 +199,17 @@ private void onExecuted(Executed event) {
         }
 
         private void onDiverged(Diverged event) {
-int replicaId = event.replicaId();
+            int replicaId = event.replicaId();
             if (!faulty.contains(replicaId)) {
                 hasDiverged = true;
                 group.after(0, () -> {
                     if (group.disk(replicaId).files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
                         violations.add(new Violation(
-                                "I13", event.atMicros(), replicaId, event.sequence(), "it has diverged, and does not keep its votes"));
+                                "I13",
+                                event.atMicros(),
+                                replicaId,
+                                event.sequence(),
+                                "it has diverged, and does not keep its votes"));
                     }
                 });
             }
@@ -307,7 +317,7 @@ int replicaId = event.replicaId();
                 .reduce(Long.MAX_VALUE, Math::min);
     }
 
-    /** The disks of a seat: two if it is faulty. */
+    /** The disks of a replica: two if it is faulty. */
     List<SimDisk> disks(int replicaId) {
         return nodes.stream()
                 .filter(node -> node.replicaId == replicaId)

@@ -51,15 +51,15 @@ class LeaderTermsTest {
         }
 
         @Override
-public void on(SimEvent event) {
-if (event instanceof Answered answered) {
-onAnswered(answered);
-} else if (event instanceof Sent sent) {
-onSent(sent);
-}
-}
+        public void on(SimEvent event) {
+            if (event instanceof Answered answered) {
+                onAnswered(answered);
+            } else if (event instanceof Sent sent) {
+                onSent(sent);
+            }
+        }
 
-private void onAnswered(Answered event) {
+        private void onAnswered(Answered event) {
             answers++;
             pauseMicros = Math.max(pauseMicros, event.atMicros() - atMicros);
             atMicros = event.atMicros();
@@ -196,7 +196,7 @@ private void onAnswered(Answered event) {
         ByzantineReplicas byzantine = new ByzantineReplicas(run.group);
         byzantine.misbehave(2, behaviour, 0, TestCluster.FOREVER_MICROS);
         run.forTerms(5);
-        assertTrue(byzantine.told().containsKey(behaviour));
+        assertTrue(byzantine.effects().containsKey(behaviour));
         assertEquals(List.of(), checks.found());
         assertEquals(List.of(0, 1, 2, 3, 0), run.leaders.subList(0, 5));
         run.assertFullTerms(TERM_MICROS * 3 / 2 + 15 * DELAY_MICROS);

@@ -5,7 +5,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 
-/** A replica that is honest but for what it does not tell one other. */
+/** Drops some messages from an otherwise honest replica to one peer. */
 record MessageFilter(SimGroup group, int replicaId, int peer, Predicate<Message> what)
         implements SimNetwork.Tap<SimMessage> {
     @Override

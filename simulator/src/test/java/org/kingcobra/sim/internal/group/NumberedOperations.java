@@ -23,7 +23,7 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
-/** Every client says who it is and counts what it asks for; every replica remembers what it has executed. */
+/** A workload whose operations name their client and number. Every replica records the operations that it executes. */
 final class NumberedOperations implements Workload, Session {
     static final int SERVICE_TAG = Mount.FIRST_TAG;
     static final String ROGUE = "rogue ";
@@ -40,7 +40,7 @@ final class NumberedOperations implements Workload, Session {
         this.size = new Size(clients, operations, 1);
     }
 
-    /** Each host that is made keeps what it executes; the first ones are the replicas', by seat. */
+    /** Each executor records its operations. The first executors are those of the replicas, by id. */
     private Mount recorder() {
         return new Mount(SERVICE_TAG, "recorder", state -> {
             int host = executedBy.size();
@@ -56,7 +56,7 @@ final class NumberedOperations implements Workload, Session {
         });
     }
 
-    /** What the first host of a seat has executed. */
+    /** The operations that a replica's first executor has executed. */
     List<String> executed(int replicaId) {
         return executedBy.get(replicaId);
     }
@@ -65,12 +65,12 @@ final class NumberedOperations implements Workload, Session {
         return latestTimeMicros;
     }
 
-    /** The seat's first host counts wrongly, once. */
+    /** The replica's first executor counts wrongly, once. */
     void damage(int replicaId) {
         damaged.add(replicaId);
     }
 
-    /** No host has executed anything twice, or what nobody asked for. */
+    /** Demands that no executor has executed an operation twice, or one that no client sent. */
     void check() {
         for (List<String> executed : executedBy) {
             assertEquals(executed.size(), new HashSet<>(executed).size(), "executed twice");

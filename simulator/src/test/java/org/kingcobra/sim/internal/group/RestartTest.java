@@ -25,14 +25,14 @@ import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
-/** Replicas that crash in the middle of what they say and start with whatever their disks then hold. */
+/** Replicas that crash in the middle of a broadcast, and restart with any disk outcome. */
 class RestartTest {
     private static final int SEEDS = 12;
     private static final int REPLICAS = 4;
     private static final long HEAL_MICROS = 3_000_000;
     private static final LinkPolicy LINKS = new LinkPolicy(100, 1_000, 10_000, 10_000, 0);
 
-    /** Outcomes that forget nothing which was said. */
+    /** The outcomes that lose no sent vote. */
     private static final List<DiskOutcome> HARMLESS = Stream.of(DiskOutcome.values())
             .filter(outcome -> !outcome.forgetsVotes())
             .toList();
@@ -53,16 +53,19 @@ class RestartTest {
             faults.add(new Fault.Restart(replicaId, up, random.pick(outcomes)));
         }
 
-        /** One after the other. */
+        /** The replicas restart one after the other. */
         Trial restarts(int count) {
             for (int i = 0; i < count; i++) {
                 boolean isAtOnce = random.below(2) == 0;
-                restart(random.below(REPLICAS), moment(), isAtOnce ? CrashPoint.AT_ONCE : random.pick(CrashPoint.class));
+                restart(
+                        random.below(REPLICAS),
+                        moment(),
+                        isAtOnce ? CrashPoint.AT_ONCE : random.pick(CrashPoint.class));
             }
             return this;
         }
 
-        /** The lights go out. */
+        /** All replicas lose power at once. */
         Trial restartsOfAll(int count) {
             for (int i = 0; i < count; i++) {
                 long at = moment();
@@ -82,11 +85,22 @@ class RestartTest {
                     .withBatchesUpTo(8, 1 << 20)
                     .withPendingEnvelopesMax(256)
                     .withTimersMicros(250_000, 100_000, 1_000_000);
-            return Scenario.builder().replicas(REPLICAS).seed(seed).workload("counter").settings(settings).load(new ClientLoad(4, 25, 4, 50_000)).healAtMicros(HEAL_MICROS).plan(new FaultPlan(faults)).build();
+            return Scenario.builder()
+                    .replicas(REPLICAS)
+                    .seed(seed)
+                    .workload("counter")
+                    .settings(settings)
+                    .load(new ClientLoad(4, 25, 4, 50_000))
+                    .healAtMicros(HEAL_MICROS)
+                    .plan(new FaultPlan(faults))
+                    .build();
         }
     }
 
-    /** A membership holds one incarnation of each seat, and an incarnation that it does not hold signs nothing: a seat's slot is an incarnation's. */
+    /**
+     * A membership holds one incarnation of each replica, and only that one signs. So two votes in a slot are of one
+     * incarnation.
+     */
     private static void run(Scenario scenario, Set<Integer> byzantine) {
         VoteRecorder votes = new VoteRecorder();
         SimReport report = Simulation.run(scenario, Workloads.named("counter"), votes);
@@ -97,7 +111,7 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource
-    void noIncarnationVotesTwiceWhateverIsLeftOfItsDisk(DiskOutcome outcome) {
+    void noIncarnationVotesTwiceAfterAnyDiskOutcome(DiskOutcome outcome) {
         for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             Scenario scenario = Trial.of(seed, List.of(outcome, DiskOutcome.SYNCED_PREFIX))
                     .restarts(8)
@@ -117,9 +131,12 @@ class RestartTest {
         }
     }
 
-    /** Its seat rests on a decision that no disk holds yet: had it counted already, two lost disks would be none too many. */
+    /**
+     * Its membership rests on a decision that no disk holds yet. Had it counted as correct, a second disk could have
+     * been lost.
+     */
     @Test
-    void whoWasSeatedInTheMomentBeforeTheLightsWentOutStillCountsAsAmnesiac() {
+    void aReplicaThatRejoinedJustBeforeAPowerLossStillCountsAsAmnesiac() {
         String replay = "v2:4:51:counter:1.1.8.1048576.256.250000.100000.1000000:4.25.4.50000:3000000:within:"
                 + "links,0-ever,100,1000,10000,10000,0+crash,2,820531,PROPOSES+restart,2,823094,SYNCED_PREFIX"
                 + "+crash,2,2433505+restart,2,2434105,SYNCED_PREFIX+crash,2,2226555+restart,2,2226636,LOST_DIRECTORY"
@@ -132,7 +149,7 @@ class RestartTest {
     }
 
     @Test
-    void aGroupThatIsKilledAsAWholeLosesNothingThatAClientWasToldOf() {
+    void aGroupThatIsKilledAsAWholeLosesNoAcknowledgedOperation() {
         for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             run(Trial.of(seed, HARMLESS).restartsOfAll(3).scenario(seed), Set.of());
         }

@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** A client that sends what no client of the group would, under keys of its own or under none. */
+/** Clients outside the workload, which send arbitrary requests under keys of their own or under none. */
 public final class RogueClients {
     private final SimGroup group;
     private final NumberedOperations requested;
@@ -26,7 +26,7 @@ public final class RogueClients {
         this.requested = requested;
     }
 
-    /** A client's node says to all replicas what only replicas say to each other, or what they say to clients. */
+    /** Sends all replicas an ordering message and a reply from a client's node. */
     public void saysAsAReplica(int client, Message message) {
         for (int to = 0; to < group.replicaCount(); to++) {
             group.network().transmit(group.replicaCount() + client, to, new SimMessage.Ordering(message));
@@ -36,19 +36,19 @@ public final class RogueClients {
         }
     }
 
-    /** An envelope, or what is none, from some client's node to one replica. */
+    /** Sends any bytes as an envelope to one replica. */
     public void request(int to, ByteString envelope) {
         group.network().transmit(group.replicaCount(), to, new SimMessage.Request(envelope));
     }
 
-    /** To all replicas. */
+    /** Sends any bytes as an envelope to all replicas. */
     public void request(ByteString envelope) {
         for (int to = 0; to < group.replicaCount(); to++) {
             request(to, envelope);
         }
     }
 
-    /** An operation of a client that is none of the group's, and keeps to no rule. */
+    /** An envelope of a rogue client, with any operation number. */
     public ByteString envelope(int rogue, long operation, String words) {
         return ofClient(
                 rogue,
@@ -64,7 +64,7 @@ public final class RogueClients {
         return signed(signer, operation, service, payload);
     }
 
-    /** Something that a replica asks for as a client does. */
+    /** An envelope under a replica's key. */
     public ByteString ofReplica(int replicaId, long operation, int service, ByteString payload) {
         return signed(group.identities().replica(replicaId), operation, service, payload);
     }
@@ -79,7 +79,7 @@ public final class RogueClients {
         return bytes;
     }
 
-    /** How often any honest replica has executed a rogue's operation at most: who was given a state has not executed what led to it. */
+    /** The most times that an honest replica has executed a rogue's operation. A state transfer skips executions. */
     public long granted(String words) {
         return IntStream.range(0, group.replicaCount())
                 .filter(replicaId -> !group.isByzantine(replicaId))

@@ -68,24 +68,23 @@ class RoutingScenariosTest {
         group.observe(checks);
         group.observe(new Observer() {
             @Override
-public void on(SimEvent event) {
-if (event instanceof Signed signed) {
-onSigned(signed);
-} else if (event instanceof Answered answered) {
-                longestMicros = Math.max(longestMicros, answered.atMicros() - sentMicros.getOrDefault(answered.first(), 0L));
-            } else if (event instanceof Sent sent) {
-onSent(sent);
-} else if (event instanceof Blamed blamedEvent) {
-                blamed.add(blamedEvent.fault());
+            public void on(SimEvent event) {
+                if (event instanceof Signed signed) {
+                    onSigned(signed);
+                } else if (event instanceof Answered answered) {
+                    longestMicros = Math.max(
+                            longestMicros, answered.atMicros() - sentMicros.getOrDefault(answered.first(), 0L));
+                } else if (event instanceof Sent sent) {
+                    onSent(sent);
+                } else if (event instanceof Blamed blamedEvent) {
+                    blamed.add(blamedEvent.fault());
+                }
             }
-}
 
-private void onSigned(Signed event) {
+            private void onSigned(Signed event) {
                 sentMicros.put(event.envelope().operationId(0), event.atMicros());
                 Routing.of(event.envelope().bytes()).ifPresent(routings::add);
             }
-
-            
 
             private void onSent(Sent event) {
                 clientMessages += group.isReplica(event.from()) && group.isReplica(event.to()) ? 0 : 1;
@@ -93,8 +92,6 @@ private void onSigned(Signed event) {
                     requests.add(request.bytes());
                 }
             }
-
-            
         });
     }
 
@@ -197,7 +194,7 @@ private void onSigned(Signed event) {
     /** The change itself takes the leader's STOP, the others' STOPs, STOPDATA and SYNC. An operation that it interrupts starts again. */
     @Test
     void aHandOverCostsNoMoreThanTheLeaderChange() {
-        group.after(FAULT_MICROS, () -> group.replica(0).happen(ReplicaNode::handOver));
+        group.after(FAULT_MICROS, () -> group.replica(0).handle(ReplicaNode::handOver));
 
         run();
 

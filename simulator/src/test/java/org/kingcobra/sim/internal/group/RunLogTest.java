@@ -18,7 +18,7 @@ import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Runs in which something else happens have another hash. */
+/** Runs with different events have different hashes. */
 class RunLogTest {
     private static final ClientId CLIENT =
             new SimKeys(RandomStream.named(1, "keys")).identity("alice").id();
@@ -51,7 +51,7 @@ class RunLogTest {
     }
 
     @Test
-    void whatIsViolatedCountsAndNotInWhichWords() {
+    void theViolatedInvariantIsHashedAndItsTextIsNot() {
         Digest violated = hash(log -> log.violate(new Violation("I1", 1, 0, 0, "one")));
         assertNotEquals(hash(log -> {}), violated);
         assertNotEquals(hash(log -> log.violate(new Violation("I2", 1, 0, 0, "one"))), violated);

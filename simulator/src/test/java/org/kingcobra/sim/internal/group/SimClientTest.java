@@ -54,17 +54,13 @@ class SimClientTest {
         group.observe(checks);
         group.observe(new Observer() {
             @Override
-public void on(SimEvent event) {
-if (event instanceof Signed signedEvent) {
-                signed.add(signedEvent);
-            } else if (event instanceof Blamed blamedEvent) {
-                blamed.add(blamedEvent.fault());
+            public void on(SimEvent event) {
+                if (event instanceof Signed signedEvent) {
+                    signed.add(signedEvent);
+                } else if (event instanceof Blamed blamedEvent) {
+                    blamed.add(blamedEvent.fault());
+                }
             }
-}
-
-
-
-            
         });
     }
 
@@ -91,7 +87,7 @@ if (event instanceof Signed signedEvent) {
     @ParameterizedTest
     @EnumSource(ClientFaultKind.class)
     @Tag("full")
-    void whateverADishonestClientDoesTheOthersGetTheirAnswers(ClientFaultKind how) {
+    void honestClientsAreAnsweredBesideAnyByzantineClient(ClientFaultKind how) {
         SimClient dishonest = group.clients().get(0);
         dishonest.turnDishonest();
         dishonest.misbehave(Optional.of(how));
@@ -117,23 +113,24 @@ if (event instanceof Signed signedEvent) {
     }
 
     @Test
-    void whoMissedAllAnswersIsAnsweredFromMemory() {
+    void aClientThatMissedAllAnswersIsAnsweredFromMemory() {
         boolean[] deaf = {true};
         List<SignedReply> recalled = new ArrayList<>();
         int client = 4;
         group.network().setReachability((from, to) -> !(deaf[0] && to == client));
         group.after(300_000, () -> deaf[0] = false);
         group.observe(event -> {
-if (event instanceof Sent sent && sent.message() instanceof SimMessage.Answer answer
-                        && SignedReplies.verify(
-                                        answer.reply(),
-                                        group.identities().genesis(),
-                                        group.identities().keys())
-                                .toOptional()
-                                .isEmpty()) {
-                    recalled.add(answer.reply());
-                }
-});
+            if (event instanceof Sent sent
+                    && sent.message() instanceof SimMessage.Answer answer
+                    && SignedReplies.verify(
+                                    answer.reply(),
+                                    group.identities().genesis(),
+                                    group.identities().keys())
+                            .toOptional()
+                            .isEmpty()) {
+                recalled.add(answer.reply());
+            }
+        });
         runWell();
         assertTrue(recalled.size() >= 2, "expected f+1 memories, got " + recalled.size());
         assertEquals(List.of(), blamed);
@@ -151,10 +148,10 @@ if (event instanceof Sent sent && sent.message() instanceof SimMessage.Answer an
                         SETTINGS.withPendingEnvelopesMax(32)));
         List<SimMessage> messages = new ArrayList<>();
         crowded.observe(event -> {
-if (event instanceof Sent sent) {
-messages.add(sent.message());
-}
-});
+            if (event instanceof Sent sent) {
+                messages.add(sent.message());
+            }
+        });
         assertTrue(crowded.run(MINUTE_MICROS), crowded.toString());
         assertTrue(messages.stream().anyMatch(SimMessage.Refusal.class::isInstance));
     }

@@ -25,7 +25,7 @@ import org.kingcobra.sim.workload.Workloads;
 class SimGroupTest {
     private Optional<RunChecks> checks = Optional.empty();
 
-    /** Two snapshots and the records behind them take less, all that is ever written takes more. */
+    /** It is more than two snapshots and the records after them, and less than all writes together. */
     private static final long DISK_BYTES = 60_000;
 
     private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
@@ -103,31 +103,31 @@ class SimGroupTest {
     void aBugThatATimerBringsOutStopsItsReplicaAndNotTheRun() {
         SimGroup group = group(1, 4);
         group.observe(event -> {
-if (event instanceof UsageSampled sampled) {
-Invariants.check(sampled.replicaId() != 2, "a slip that shows in seat %s only", sampled.replicaId());
-}
-});
+            if (event instanceof UsageSampled sampled) {
+                Invariants.check(sampled.replicaId() != 2, "a slip that shows in replica %s only", sampled.replicaId());
+            }
+        });
         assertTrue(group.run(HOUR_MICROS));
         List<String> own = violations(group).stream()
                 .filter(found -> found.invariant().equals("I0"))
                 .map(Violation::what)
                 .toList();
-        assertEquals(List.of("own bug: a slip that shows in seat 2 only"), own);
+        assertEquals(List.of("library bug: a slip that shows in replica 2 only"), own);
         assertTrue(group.replica(2).isCrashed());
     }
 
-    /** As it would in production: what a service is built on knows nothing of the library's own error. */
+    /** As in production, the code below a service does not handle the library's own error. */
     @Test
     void anErrorOfAServicesOwnStopsItsReplicaAndNotTheRun() {
         for (Error bug : List.of(new AssertionError("a slip"), new StackOverflowError("a slip"))) {
             SimGroup group = group(1, 4);
             group.observe(event -> {
-if (event instanceof UsageSampled sampled && sampled.replicaId() == 2) {
-                        throw bug;
-                    }
-});
+                if (event instanceof UsageSampled sampled && sampled.replicaId() == 2) {
+                    throw bug;
+                }
+            });
             assertTrue(group.run(HOUR_MICROS));
-            assertTrue(violations(group).stream().anyMatch(found -> found.what().equals("own bug: " + bug)));
+            assertTrue(violations(group).stream().anyMatch(found -> found.what().equals("library bug: " + bug)));
             assertTrue(group.replica(2).isCrashed());
         }
     }
@@ -140,7 +140,7 @@ if (event instanceof UsageSampled sampled && sampled.replicaId() == 2) {
             SimGroup.Shape shape = new SimGroup.Shape(
                     4, workload, ClientPace.of(0, SETTINGS), SETTINGS, Deployment.PLAIN.with(durability));
             SimGroup group = new SimGroup(seed, shape);
-            group.disk(3).setRoom(DISK_BYTES);
+            group.disk(3).setCapacity(DISK_BYTES);
             assertTrue(group.run(HOUR_MICROS));
             group.settle(group.nowMicros() + 60_000_000L);
             assertEquals(group.replica(0).executed(), group.replica(3).executed(), group.toString());

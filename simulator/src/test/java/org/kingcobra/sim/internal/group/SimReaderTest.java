@@ -50,10 +50,10 @@ class SimReaderTest {
     @Test
     void inAGroupThatIsWellEveryReadIsAnsweredOutsideTheOrderAndQuickly() {
         group.observe(event -> {
-if (event instanceof Read read) {
-reads.add(read);
-}
-});
+            if (event instanceof Read read) {
+                reads.add(read);
+            }
+        });
         runWell();
         assertTrue(reads.size() > 60, "fast reads: " + reads.size());
         assertEquals(0, group.marks().count(Mark.READ_IN_ORDER));
@@ -63,30 +63,30 @@ reads.add(read);
     }
 
     @Test
-    void aReplicaWithoutMemoryAnswersNoReadBeforeItIsSeated() {
-        List<String> answeredUnseated = new ArrayList<>();
+    void anAmnesiacReplicaAnswersNoReadBeforeItHasRejoined() {
+        List<String> answeredAsAmnesiac = new ArrayList<>();
         long[] counts = new long[2];
         group.observe(event -> {
-if (event instanceof Sent sent) {
-long atMicros = sent.atMicros();
-SimMessage message = sent.message();
+            if (event instanceof Sent sent) {
+                long atMicros = sent.atMicros();
+                SimMessage message = sent.message();
                 SimReplica amnesiac = group.replica(AMNESIAC);
-                boolean isUnseated = !amnesiac.isCrashed() && !amnesiac.hasRejoined() && atMicros > 30_000;
-                if (message instanceof SimMessage.Read && sent.to() == AMNESIAC && isUnseated) {
+                boolean isAmnesiac = !amnesiac.isCrashed() && !amnesiac.hasRejoined() && atMicros > 30_000;
+                if (message instanceof SimMessage.Read && sent.to() == AMNESIAC && isAmnesiac) {
                     counts[0]++;
-                } else if (message instanceof SimMessage.ReadAnswer && sent.from() == AMNESIAC && isUnseated) {
-                    answeredUnseated.add("at " + atMicros);
+                } else if (message instanceof SimMessage.ReadAnswer && sent.from() == AMNESIAC && isAmnesiac) {
+                    answeredAsAmnesiac.add("at " + atMicros);
                 } else if (message instanceof SimMessage.ReadAnswer && sent.from() == AMNESIAC && atMicros > 30_000) {
                     counts[1]++;
                 }
-}
-});
+            }
+        });
         group.after(30_000, () -> {
             group.crash(AMNESIAC);
             group.restart(AMNESIAC, DiskOutcome.LOST_DIRECTORY);
         });
         runWell();
-        assertEquals(List.of(), answeredUnseated);
+        assertEquals(List.of(), answeredAsAmnesiac);
         assertTrue(counts[0] > 0, "it was asked nothing meanwhile");
         assertTrue(counts[1] > 0, "it answers no read for ever");
     }

@@ -12,28 +12,23 @@ import org.kingcobra.sim.check.SimEvent.CheckpointStable;
 import org.kingcobra.sim.check.SimEvent.Restored;
 import org.kingcobra.sim.check.SimEvent.StateHashed;
 
-/** Which states replicas were given and which they have come to at each checkpoint. */
+/** Records each replica's state transfers, and its state at each checkpoint. */
 public final class StateRecorder implements Observer {
     private final TreeMap<Integer, Long> restores = new TreeMap<>();
     private final TreeMap<Integer, TreeMap<Long, Digest>> states = new TreeMap<>();
     private final TreeMap<Integer, Long> stable = new TreeMap<>();
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Restored restored) {
-        restores.merge(restored.replicaId(), 1L, Long::sum);
-    } else if (event instanceof StateHashed hashed) {
-        states.computeIfAbsent(hashed.replicaId(), unused -> new TreeMap<>()).put(hashed.sequence(), hashed.state());
-    } else if (event instanceof CheckpointStable stableEvent) {
-        stable.put(stableEvent.replicaId(), stableEvent.sequence());
+    public void on(SimEvent event) {
+        if (event instanceof Restored restored) {
+            restores.merge(restored.replicaId(), 1L, Long::sum);
+        } else if (event instanceof StateHashed hashed) {
+            states.computeIfAbsent(hashed.replicaId(), unused -> new TreeMap<>())
+                    .put(hashed.sequence(), hashed.state());
+        } else if (event instanceof CheckpointStable stableEvent) {
+            stable.put(stableEvent.replicaId(), stableEvent.sequence());
+        }
     }
-}
-
-
-
-    
-
-    
 
     long stable(int replicaId) {
         return stable.getOrDefault(replicaId, 0L);
@@ -43,19 +38,19 @@ if (event instanceof Restored restored) {
         return restores.getOrDefault(replicaId, 0L);
     }
 
-    /** Whether two seats were at the same checkpoint last, in the same state. */
+    /** Whether two replicas have the same last checkpoint, with the same state. */
     public boolean areEqual(int replicaId, int other) {
         return of(replicaId).lastEntry().equals(of(other).lastEntry());
     }
 
-    /** At how many checkpoints the states of two seats were different. */
+    /** At how many checkpoints the states of two replicas differed. */
     public long differences(int replicaId, int other) {
         return of(replicaId).entrySet().stream()
                 .filter(state -> !state.getValue().equals(of(other).getOrDefault(state.getKey(), state.getValue())))
                 .count();
     }
 
-    /** Whether the certificate shows a state that some seat has come to, and at another sequence. */
+    /** Whether the certificate shows a real state under a wrong sequence. */
     public boolean isMisplaced(Certificate shown) {
         return states.values().stream()
                 .flatMap(known -> known.entrySet().stream())
@@ -64,6 +59,6 @@ if (event instanceof Restored restored) {
     }
 
     private NavigableMap<Long, Digest> of(int replicaId) {
-        return requireNonNull(states.get(replicaId), "expected a seat that was at a checkpoint");
+        return requireNonNull(states.get(replicaId), "expected a replica that was at a checkpoint");
     }
 }

@@ -24,7 +24,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork.Reachability;
 import org.kingcobra.testing.ShareOfTries;
 
-/** A group on which an attack is played, and what must hold after any: the same whatever the attack. */
+/** A group on which a test plays an attack, with the conditions that must hold after any attack. */
 public final class TestCluster {
     public static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(4, 8)
@@ -35,7 +35,7 @@ public final class TestCluster {
     public static final LinkPolicy ROUGH = new LinkPolicy(100, 2_000, 50_000, 20_000, 1_000);
     public static final long FOREVER_MICROS = 900_000_000L;
     public static final long SETTLING_MICROS = 10_000_000L;
-    /** How long a replica is away that starts again after it crashed at some step: longer than the leader timeout. */
+    /** The time for which a crashed replica stays down. It is longer than the leader timeout. */
     private static final long AWAY_MICROS = 300_000;
 
     private static final long STEP_MICROS = 10_000;
@@ -53,7 +53,7 @@ public final class TestCluster {
     private final TreeSet<Integer> gone = new TreeSet<>();
     private boolean isFinished;
 
-    /** What is played on: so many replicas, clients, and operations of each. */
+    /** The numbers of replicas, of clients, and of each client's operations. */
     public record Size(int replicas, int clients, int operations) {
         public static Size of(int replicas) {
             return new Size(replicas, 4, 25);
@@ -112,7 +112,7 @@ public final class TestCluster {
         return this;
     }
 
-    /** It is gone, unless it is started again. */
+    /** Crashes a replica, which stays down unless it is restarted. */
     public TestCluster crash(int replicaId, long atMicros) {
         return at(atMicros, () -> {
             gone.add(replicaId);
@@ -120,12 +120,12 @@ public final class TestCluster {
         });
     }
 
-    /** It is there from then on only. */
+    /** Starts a replica late. */
     public TestCluster startsAt(int replicaId, long atMicros) {
         return crash(replicaId, 0).restart(replicaId, atMicros, DiskOutcome.SYNCED_PREFIX);
     }
 
-    /** It starts again, if it has crashed, with what is on its disk. */
+    /** Restarts a crashed replica with this disk outcome. */
     public TestCluster restart(int replicaId, long atMicros, DiskOutcome found) {
         return at(atMicros, () -> restart(replicaId, found));
     }
@@ -135,23 +135,23 @@ public final class TestCluster {
         group.restart(replicaId, found);
     }
 
-    /** It crashes when it does something. */
-    public CrashTrigger ambush(int replicaId, CrashTrigger.Step step, int copies) {
-        CrashTrigger ambush = new CrashTrigger(group, replicaId, step, copies);
-        group.observe(ambush);
-        return ambush;
+    /** Crashes a replica at a step of the protocol. */
+    public CrashTrigger crashAt(int replicaId, CrashTrigger.Step step, int copies) {
+        CrashTrigger trigger = new CrashTrigger(group, replicaId, step, copies);
+        group.observe(trigger);
+        return trigger;
     }
 
-    /** The replica that crashed there is gone, or started again after a while. */
-    public TestCluster afterAmbush(CrashTrigger ambush, Optional<DiskOutcome> found) {
-        ambush.then(() -> {
-            gone.add(ambush.replicaId());
-            found.ifPresent(disk -> group.after(AWAY_MICROS, () -> restart(ambush.replicaId(), disk)));
+    /** Leaves the crashed replica down, or restarts it after a while. */
+    public TestCluster afterCrash(CrashTrigger trigger, Optional<DiskOutcome> found) {
+        trigger.then(() -> {
+            gone.add(trigger.replicaId());
+            found.ifPresent(disk -> group.after(AWAY_MICROS, () -> restart(trigger.replicaId(), disk)));
         });
         return this;
     }
 
-    /** The replica stands still, and what comes to it waits. */
+    /** Pauses the replica. Its messages wait. */
     public TestCluster pause(int replicaId, long fromMicros, long toMicros) {
         at(fromMicros, () -> group.clock(replicaId).pause());
         return at(toMicros, () -> group.clock(replicaId).resume());
@@ -162,7 +162,10 @@ public final class TestCluster {
         return at(atMicros, () -> group.clock(replicaId).skew(ratePpm, jumpMicros));
     }
 
-    /** The service's state at one replica, which has never crashed, is another from then on: it counts as faulty, but is no faulty replica. */
+    /**
+     * Corrupts the service's state at a replica that has never crashed. The replica counts as faulty, but does not
+     * misbehave.
+     */
     public TestCluster damage(int replicaId, long atMicros) {
         return at(atMicros, () -> {
             group.setFaulty(replicaId);
@@ -170,19 +173,19 @@ public final class TestCluster {
         });
     }
 
-    /** Who hears whom between two moments; clients are beyond the seats. */
+    /** Sets which nodes reach each other between two moments. The clients follow the replicas. */
     public TestCluster reach(long fromMicros, long toMicros, Reachability reachability) {
         at(fromMicros, () -> group.network().setReachability(reachability));
         return at(toMicros, () -> group.network().setReachability((from, to) -> true));
     }
 
-    /** One replica, which is honest otherwise, does not tell one other this. */
+    /** An otherwise honest replica withholds these messages from one peer. */
     public TestCluster keepsBack(int from, int to, Predicate<Message> what) {
         group.network().tap(from, new MessageFilter(group, from, to, what));
         return this;
     }
 
-    /** This replica hears nobody and nobody hears it. */
+    /** Isolates a replica in both directions. */
     public TestCluster cutOff(int replicaId, long fromMicros, long toMicros) {
         return reach(fromMicros, toMicros, (from, to) -> from != replicaId && to != replicaId);
     }
@@ -192,19 +195,19 @@ public final class TestCluster {
         return this;
     }
 
-    /** Nothing is expected of the seat. */
+    /** Marks the replica as faulty. */
     private void blame(int replicaId) {
         guilty.add(replicaId);
         group.setFaulty(replicaId);
     }
 
-    /** The scenario itself speaks in a seat's place, past whatever sits there. */
+    /** Sends a message in a replica's name, past its behaviours. */
     public void say(int from, int to, Message message) {
         blame(from);
         group.network().transmit(from, to, new SimMessage.Ordering(message));
     }
 
-    /** Says it to all others. */
+    /** Sends a message in a replica's name to all others. */
     public void say(int from, Message message) {
         for (int to = 0; to < replicas; to++) {
             if (to != from) {
@@ -213,7 +216,7 @@ public final class TestCluster {
         }
     }
 
-    /** Clients that are none of the group's. */
+    /** The clients outside the workload. */
     public RogueClients rogues() {
         return rogues;
     }
@@ -249,30 +252,30 @@ public final class TestCluster {
         return said.hasStopped(replicaId);
     }
 
-    /** Whether it has lacked a batch, asked for it and was given it, by itself and not with its decision. */
+    /** Whether it has fetched a missing batch by itself, without its decision. */
     public boolean hasFetchedABatch(int replicaId) {
         return said.wasGivenABatch(replicaId);
     }
 
-    /** What came of what faulty replicas said. */
+    /** The messages of faulty replicas, and their consequences. */
     public ByzantineRecorder behaviours() {
         return behaviours;
     }
 
     /** How often the behaviour took effect. */
     public long behaviours(Behaviour behaviour) {
-        return byzantine.told().getOrDefault(behaviour, 0L);
+        return byzantine.effects().getOrDefault(behaviour, 0L);
     }
 
     /** Demands that behaviours of all these kinds took effect. */
     public TestCluster misbehaved(Behaviour... behaviours) {
-        assertTrue(byzantine.told().keySet().containsAll(List.of(behaviours)), () -> "only " + byzantine.told());
+        assertTrue(byzantine.effects().keySet().containsAll(List.of(behaviours)), () -> "only " + byzantine.effects());
         return this;
     }
 
     /** Envelopes that wait in a running replica's pool. */
     public int pending(int replicaId) {
-        return group.replica(replicaId).holdings().orElseThrow().pendingEnvelopes();
+        return group.replica(replicaId).usage().orElseThrow().pendingEnvelopes();
     }
 
     /** The last checkpoint that it has found stable. */
@@ -319,7 +322,7 @@ public final class TestCluster {
         return this;
     }
 
-    /** Goes on until a replica that forgot its votes has a seat again, clients finished or not. */
+    /** Runs until an amnesiac replica is a member again, whether or not the clients have finished. */
     public TestCluster runUntilRejoined(int replicaId, long timeoutMicros) {
         long until = group.nowMicros() + timeoutMicros;
         while (!hasRejoined(replicaId) && group.nowMicros() < until) {
@@ -334,7 +337,7 @@ public final class TestCluster {
         return this;
     }
 
-    /** Lets time pass to this moment at least, when faults are over, and somewhat longer. */
+    /** Runs until this moment, when the faults are over, and somewhat longer. */
     public TestCluster settleAt(long micros) {
         group.settle(Math.max(group.nowMicros(), micros));
         return settle();
@@ -350,7 +353,7 @@ public final class TestCluster {
         return run().settle().holds();
     }
 
-    /** Agreement, validity, exactly once, an end for every client, and nobody convicted who is honest. */
+    /** Demands agreement, validity, exactly-once execution, a reply to every client, and no honest replica accused. */
     public TestCluster holds() {
         checks.end();
         assertEquals(List.of(), violations(), () -> "agreement: " + group);
@@ -378,7 +381,7 @@ public final class TestCluster {
         assertEquals(1, heads.size(), () -> "correct replicas are not at the same place: " + group);
     }
 
-    /** Whether the seat's replica knows that it is another incarnation, and takes part again. */
+    /** Whether the replica has rejoined as a new incarnation. */
     public boolean hasRejoined(int replicaId) {
         return group.replica(replicaId).hasRejoined();
     }
@@ -388,12 +391,12 @@ public final class TestCluster {
         return states.restores(replicaId);
     }
 
-    /** Which membership the newest vote of the seat is of. */
+    /** The membership of the replica's newest vote. */
     public long membership(int replicaId) {
         return said.membership(replicaId);
     }
 
-    /** What replicas have come to at each checkpoint. */
+    /** The replicas' states at each checkpoint. */
     public StateRecorder states() {
         return states;
     }

@@ -16,27 +16,27 @@ import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** What replicas have ever said for a slot, over all crashes and incarnations, whoever has heard it. */
+/** Records each replica's votes for each slot, over all crashes and incarnations. */
 final class VoteRecorder implements Observer {
     private record Said(int replicaId, String contradiction) {}
 
-    private record Place(int replicaId, SignedKind kind, Slot slot) {}
+    private record Ballot(int replicaId, SignedKind kind, Slot slot) {}
 
-    private final Map<Place, Vote> first = new HashMap<>(); // never iterated
+    private final Map<Ballot, Vote> first = new HashMap<>(); // never iterated
     private final List<Said> contradictions = new ArrayList<>();
     private final TreeMap<Integer, Long> memberships = new TreeMap<>();
     private final TreeSet<Integer> stopped = new TreeSet<>();
     private final TreeSet<Integer> givenBatches = new TreeSet<>();
 
     @Override
-public void on(SimEvent event) {
-if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
+    public void on(SimEvent event) {
+        if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
             said(sent.from(), ordering.message());
             if (ordering.message() instanceof Message.FoundBatch) {
                 givenBatches.add(sent.to());
             }
         }
-}
+    }
 
     private void said(int from, Message message) {
         if (message instanceof Message.Propose propose) {
@@ -60,7 +60,7 @@ if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering 
     private void said(int from, Vote vote) {
         if (vote.replica() == from) {
             memberships.put(from, vote.slot().membership());
-            Vote earlier = first.merge(new Place(from, vote.kind(), vote.slot()), vote, (old, news) -> old);
+            Vote earlier = first.merge(new Ballot(from, vote.kind(), vote.slot()), vote, (old, news) -> old);
             if (!earlier.digest().equals(vote.digest())) {
                 contradictions.add(new Said(from, earlier + " and " + vote));
             }
@@ -75,7 +75,7 @@ if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering 
                 .toList();
     }
 
-    /** Which membership the seat's newest vote is of. */
+    /** The membership of the replica's newest vote. */
     long membership(int replicaId) {
         return memberships.getOrDefault(replicaId, -1L);
     }

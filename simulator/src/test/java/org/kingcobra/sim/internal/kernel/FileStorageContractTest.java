@@ -40,11 +40,11 @@ class FileStorageContractTest extends StorageContract {
 
     @Override
     void restart() {
-        setRoom(Long.MAX_VALUE);
+        setCapacity(Long.MAX_VALUE);
     }
 
     @Override
-    void setRoom(long bytes) {
+    void setCapacity(long bytes) {
         files.close();
         try {
             files = FileStorage.open(folder, bytes);

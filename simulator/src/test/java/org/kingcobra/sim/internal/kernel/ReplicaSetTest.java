@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.GroupSize;
 
 class ReplicaSetTest {
     @Test
-    void everySeatOfTheLargestGroupIsOneOfItsOwn() {
+    void everyReplicaOfTheLargestGroupHasItsOwnBit() {
         ReplicaSet set = ReplicaSet.NONE;
         for (int replicaId = 0; replicaId < GroupSize.MAX_REPLICAS; replicaId++) {
             assertFalse(set.has(replicaId), set::toString);
@@ -18,11 +18,11 @@ class ReplicaSetTest {
             assertEquals(replicaId + 1, set.size());
         }
         assertEquals(set, set.with(GroupSize.MAX_REPLICAS - 1));
-        assertTrue(ReplicaSet.SEATS_MAX >= GroupSize.MAX_REPLICAS);
+        assertTrue(ReplicaSet.REPLICAS_MAX >= GroupSize.MAX_REPLICAS);
     }
 
     @Test
-    void whatIsTakenOutIsGoneAndNothingElse() {
+    void removingAReplicaLeavesTheOthers() {
         ReplicaSet set = ReplicaSet.NONE.with(3).with(35).with(67).with(99);
         assertEquals(ReplicaSet.NONE.with(3).with(67).with(99), set.without(35));
         assertEquals(set, set.without(36));

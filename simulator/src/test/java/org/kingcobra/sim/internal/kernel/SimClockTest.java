@@ -67,7 +67,7 @@ class SimClockTest {
     }
 
     @Test
-    void whoIsPausedAgainByWhatItDoesStopsThere() {
+    void aProcessThatAnActionPausesAgainStopsThere() {
         clock.pause();
         clock.run(clock::pause);
         clock.run(() -> happened.add(1L));

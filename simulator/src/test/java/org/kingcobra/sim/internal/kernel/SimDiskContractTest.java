@@ -30,7 +30,7 @@ class SimDiskContractTest extends StorageContract {
     }
 
     @Override
-    void setRoom(long bytes) {
-        disk.setRoom(bytes);
+    void setCapacity(long bytes) {
+        disk.setCapacity(bytes);
     }
 }

@@ -79,7 +79,7 @@ class SimDiskTest {
     }
 
     @Test
-    void whatIsNotSyncedIsLostInACrash() {
+    void unsyncedDataIsLostInACrash() {
         SimDisk disk = written(1);
         disk.crash();
         assertEquals(SAFE, disk.read(FILE));
@@ -115,7 +115,7 @@ class SimDiskTest {
     }
 
     @Test
-    void whatAKilledProcessHasWrittenIsThereAndNoSaferThanBefore() {
+    void theWritesOfAKilledProcessSurviveAndStayUnsynced() {
         SimDisk disk = written(1);
         disk.keepAll();
         assertEquals(SAFE.concat(UNSAFE), disk.read(FILE));
@@ -186,7 +186,7 @@ class SimDiskTest {
     }
 
     @Test
-    void whatAFailingDiskIsAskedInSuccessionEndsAsTheLast() {
+    void successiveSyncsOfAFailingDiskEndWithTheLastContents() {
         for (int seed = 0; seed < 50; seed++) {
             SimDisk disk = disk(seed);
             disk.append(FILE, SAFE);

@@ -46,7 +46,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void linksLoseDoubleAndDamageAsToldTo() {
+    void linksLoseDuplicateAndCorruptByTheirPolicy() {
         network.setPolicy(new LinkPolicy(0, 10, LinkPolicy.MILLION, 0, 0));
         network.send(0, 1, "lost");
         network.setPolicy(new LinkPolicy(0, 10, 0, LinkPolicy.MILLION, LinkPolicy.MILLION));
@@ -66,7 +66,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void whoTapsANodeHearsAndSpeaksInItsPlace() {
+    void aTapReceivesAndSendsInsteadOfItsNode() {
         network.tap(1, new SimNetwork.Tap<>() {
             @Override
             public void receive(int from, String message) {
@@ -89,7 +89,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void whatPassesIsSeenWhoeverSendsItAndSoIsWhatALinkMakesOfIt() {
+    void theWireSeesEveryMessageAndItsCorruptedForm() {
         List<String> passed = new ArrayList<>();
         network.watch((from, to, message) -> passed.add(from + ">" + to + " " + message));
         network.send(0, 1, "sent");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 
-/** What a replica relies on, of simulated and of real files alike. */
+/** The guarantees that a replica needs from simulated and from real files alike. */
 abstract class StorageContract {
     private static final String FILE = "log-1";
     private static final String OTHER = "log-2";
@@ -20,11 +20,11 @@ abstract class StorageContract {
     /** Returns when it is confirmed. */
     abstract void sync();
 
-    /** The process ends, and another finds what it left. */
+    /** Ends the process, and opens its files in a new one. */
     abstract void restart();
 
-    /** All files together may have so many bytes. */
-    abstract void setRoom(long bytes);
+    /** Limits the total size of all files. */
+    abstract void setCapacity(long bytes);
 
     private void append(String file, ByteString bytes) {
         assertEquals(Outcome.WRITTEN, storage().append(file, bytes));
@@ -59,7 +59,7 @@ abstract class StorageContract {
     }
 
     @Test
-    void whatWasSyncedIsThereAfterARestart() {
+    void syncedDataSurvivesARestart() {
         append(FILE, ONE);
         append(OTHER, TWO);
         sync();
@@ -94,8 +94,8 @@ abstract class StorageContract {
     }
 
     @Test
-    void whereThereIsNoRoomNothingIsWrittenUntilSomethingIsDeleted() {
-        setRoom(2L * ONE.size());
+    void aFullDiskWritesNothingUntilAFileIsDeleted() {
+        setCapacity(2L * ONE.size());
         append(FILE, ONE);
         append(OTHER, ONE);
         assertEquals(Outcome.NO_SPACE, storage().append(FILE, TWO));

@@ -29,7 +29,7 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 
-/** What a page says of runs that are known. */
+/** The pages of known runs. */
 class TimelineTest {
     private static final String GROUP =
             "v2:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:";
@@ -37,7 +37,7 @@ class TimelineTest {
             Scenario.parse(GROUP + "pause,0,300000-1400000+disk,2,400000-600000,SLOW");
 
     @Test
-    void whatNodesDoTogetherStandsInOneLineInEachOfTheirColumns() {
+    void simultaneousEventsShareOneRow() {
         assertTrue(LongStream.range(0, 20).anyMatch(TimelineTest::hasARowInWhichAllExecute));
     }
 
@@ -57,7 +57,7 @@ class TimelineTest {
     }
 
     @Test
-    void aRunIsReplayedByWhoeverKnowsItsWorkload() {
+    void theReplayLineNamesTheToolThatKnowsTheWorkload() {
         assertEquals("replay: @SimTest(replay = \"" + LEADERLESS + "\")", lastLine(LEADERLESS));
         Scenario known = LEADERLESS.withWorkload("counter");
         assertEquals("replay: kingcobra sim replay '" + known + "'", lastLine(known));
@@ -69,7 +69,7 @@ class TimelineTest {
     }
 
     @Test
-    void whatIsRepeatedForWhoMissedItIsToldOnce() {
+    void aRepeatedMessageIsShownOnce() {
         Timeline timeline = new Timeline(4);
         run(LEADERLESS, Counting::new, timeline);
         Set<String> told = new HashSet<>();
@@ -86,7 +86,7 @@ class TimelineTest {
         Timeline timeline = new Timeline(4);
         String page = HtmlTimeline.of(run(LEADERLESS, Counting::new, timeline), timeline);
         assertTrue(page.contains("<tr class=\"fault\"><td class=\"time\">0.300000 s</td>"), page);
-        assertTrue(page.contains("until 1.400000 s: replica 0 stands still"), page);
+        assertTrue(page.contains("until 1.400000 s: replica 0 is paused"), page);
     }
 
     @Test
@@ -102,7 +102,7 @@ class TimelineTest {
     }
 
     @Test
-    void whoCameToSomethingElseIsNamed() {
+    void aDivergingReplicaIsNamed() {
         AtomicInteger machines = new AtomicInteger();
         Timeline timeline = new Timeline(4);
         SimReport report = run(Scenario.parse(GROUP + "none"), () -> new Named(machines.incrementAndGet()), timeline);
@@ -119,8 +119,8 @@ class TimelineTest {
     void eachInvariantIsDocumented() throws IOException {
         String documented = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/cli.md"));
         for (int i = 0; i <= Violation.LAST_INVARIANT; i++) {
-Violation sample = new Violation("I" + i, 0, 0, 0, "");
-String line = "| " + sample.label().replace(" ", " `") + "` | " + sample.statement() + " |";
+            Violation sample = new Violation("I" + i, 0, 0, 0, "");
+            String line = "| " + sample.label().replace(" ", " `") + "` | " + sample.statement() + " |";
             assertTrue(documented.contains(line), line);
         }
     }
@@ -132,7 +132,7 @@ String line = "| " + sample.label().replace(" ", " `") + "` | " + sample.stateme
                 timeline);
     }
 
-    /** Answers with what it is. */
+    /** Replies with its own identity. */
     private static final class Named extends Counting {
         private final int name;
 
