@@ -87,7 +87,7 @@ final class RecoveryBugs {
                         "a checkpoint that one donor names needs no quorum's signatures",
                         new Edit(
                                 TRANSFER + "StateTransfer",
-                                " && message.certificate().stream().allMatch(StateTransfer.this::isValid)",
+                                " && message.certificate().stream().allMatch(this::isValid)",
                                 "")),
                 bug(
                         "manifest-not-verified",

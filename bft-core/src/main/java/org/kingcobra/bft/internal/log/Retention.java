@@ -8,47 +8,30 @@ import org.kingcobra.bft.internal.message.Slot;
  * Decides how long a record is needed: until a checkpoint covers its sequence, or until a newer record of its topic
  * replaces it.
  */
-final class Retention implements LogRecord.Cases<Retention.Need> {
+final class Retention {
     /** A record is needed either up to a sequence or under a topic, never both. */
     record Need(long sequence, Optional<RecordTopic> topic) {}
 
+    private Retention() {}
+
     static Need of(LogRecord entry) {
-        return entry.match(new Retention());
-    }
-
-    @Override
-    public Need wrote(LogRecord.Wrote entry) {
-        return until(entry.write().slot().sequence());
-    }
-
-    @Override
-    public Need accepted(LogRecord.Accepted entry) {
-        return until(entry.accept().slot().sequence());
-    }
-
-    @Override
-    public Need decided(LogRecord.Decided entry) {
-        return until(entry.decision().sequence());
-    }
-
-    @Override
-    public Need executed(LogRecord.Executed entry) {
-        return until(entry.sequence());
-    }
-
-    @Override
-    public Need stopped(LogRecord.Stopped entry) {
-        return newest(RecordTopic.Kind.STOPPED, entry.stop().slot());
-    }
-
-    @Override
-    public Need led(LogRecord.Led entry) {
-        return newest(RecordTopic.Kind.LED, entry.regency());
-    }
-
-    @Override
-    public Need entered(LogRecord.Entered entry) {
-        return newest(RecordTopic.Kind.ENTERED, entry.regency());
+        if (entry instanceof LogRecord.Wrote wrote) {
+            return until(wrote.write().slot().sequence());
+        } else if (entry instanceof LogRecord.Accepted accepted) {
+            return until(accepted.accept().slot().sequence());
+        } else if (entry instanceof LogRecord.Decided decided) {
+            return until(decided.decision().sequence());
+        } else if (entry instanceof LogRecord.Executed executed) {
+            return until(executed.sequence());
+        } else if (entry instanceof LogRecord.Stopped stopped) {
+            return newest(RecordTopic.Kind.STOPPED, stopped.stop().slot());
+        } else if (entry instanceof LogRecord.Led lead) {
+            return newest(RecordTopic.Kind.LED, lead.regency());
+        } else if (entry instanceof LogRecord.Entered entered) {
+            return newest(RecordTopic.Kind.ENTERED, entered.regency());
+        } else {
+            throw new IllegalArgumentException("unknown log record: " + entry);
+        }
     }
 
     private static Need until(long sequence) {

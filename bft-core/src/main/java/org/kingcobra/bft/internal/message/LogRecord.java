@@ -5,39 +5,17 @@ import org.kingcobra.bft.model.Digest;
 
 /** What a replica must not forget over a restart (rule 10). */
 public sealed interface LogRecord {
-    <R> R match(Cases<R> cases);
-
     /** It signed a WRITE for this batch. */
-    record Wrote(Vote write, Batch batch) implements LogRecord {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.wrote(this);
-        }
-    }
+    record Wrote(Vote write, Batch batch) implements LogRecord {}
 
     /** It signed an ACCEPT, locked by this certificate of WRITEs. */
-    record Accepted(Vote accept, Certificate lock) implements LogRecord {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.accepted(this);
-        }
-    }
+    record Accepted(Vote accept, Certificate lock) implements LogRecord {}
 
     /** It votes in no lower regency any more. */
-    record Stopped(Vote stop) implements LogRecord {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.stopped(this);
-        }
-    }
+    record Stopped(Vote stop) implements LogRecord {}
 
     /** It may propose or sync in this regency until it restarts. */
-    record Led(Slot regency) implements LogRecord {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.led(this);
-        }
-    }
+    record Led(Slot regency) implements LogRecord {}
 
     /**
      * It is in this regency, as its membership has begun or a SYNC says so: it votes in no lower one, whether or not it asked for it.
@@ -52,11 +30,6 @@ public sealed interface LogRecord {
         public Entered(Message.Sync sync) {
             this(sync.slot(), Optional.of(sync));
         }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.entered(this);
-        }
     }
 
     /**
@@ -70,11 +43,6 @@ public sealed interface LogRecord {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.decided(this);
-        }
-
-        @Override
         public boolean isAwaited() {
             return false;
         }
@@ -82,10 +50,6 @@ public sealed interface LogRecord {
 
     /** It has answered this batch, which led from one chain head to the other. No message waits for this record. */
     record Executed(long sequence, Digest previousHead, Digest chainHead) implements LogRecord {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.executed(this);
-        }
 
         @Override
         public boolean isAwaited() {
@@ -96,22 +60,5 @@ public sealed interface LogRecord {
     /** Whether later messages wait until it is on disk. */
     default boolean isAwaited() {
         return true;
-    }
-
-    /** One for each kind of record. */
-    interface Cases<R> {
-        R wrote(Wrote entry);
-
-        R accepted(Accepted entry);
-
-        R stopped(Stopped entry);
-
-        R led(Led entry);
-
-        R entered(Entered entry);
-
-        R decided(Decided entry);
-
-        R executed(Executed entry);
     }
 }

@@ -22,7 +22,41 @@ public final class LogRecordCodec {
     }
 
     public static ByteString encode(LogRecord entry, FormatVersion version) {
-        return entry.match(new Encoder(version)).build().toByteString();
+        LogRecordProto.Builder encoded = LogRecordProto.newBuilder();
+        if (entry instanceof LogRecord.Wrote wrote) {
+            encoded.setWrote(WroteProto.newBuilder()
+                    .setWrite(WireParts.encode(wrote.write(), wrote.batch().digest(), version))
+                    .setBatch(WireParts.encode(wrote.batch())));
+        } else if (entry instanceof LogRecord.Accepted accepted) {
+            encoded.setAccepted(AcceptedProto.newBuilder()
+                    .setAccept(
+                            WireParts.encode(accepted.accept(), accepted.lock().digest(), version))
+                    .setLock(WireParts.encode(accepted.lock())));
+        } else if (entry instanceof LogRecord.Stopped stopped) {
+            encoded.setStopped(WireParts.encode(stopped.stop()));
+        } else if (entry instanceof LogRecord.Led lead) {
+            encoded.setLed(WireParts.encode(lead.regency()));
+        } else if (entry instanceof LogRecord.Entered entered) {
+            entered.sync()
+                    .ifPresentOrElse(
+                            sync -> encoded.setEnteredBy(WireParts.encode(sync)),
+                            () -> encoded.setEntered(WireParts.encode(entered.regency())));
+        } else if (entry instanceof LogRecord.Decided decided) {
+            DecidedProto.Builder proto = DecidedProto.newBuilder()
+                    .setCertificate(decided.batch()
+                            .map(batch -> WireParts.encode(decided.decision(), batch.digest(), version))
+                            .orElseGet(() -> WireParts.encode(decided.decision())));
+            decided.batch().ifPresent(batch -> proto.setBatch(WireParts.encode(batch)));
+            encoded.setDecided(proto);
+        } else if (entry instanceof LogRecord.Executed executed) {
+            encoded.setExecuted(ExecutedProto.newBuilder()
+                    .setSequence(executed.sequence())
+                    .setPreviousHead(executed.previousHead().bytes())
+                    .setChainHead(executed.chainHead().bytes()));
+        } else {
+            throw new IllegalArgumentException("unknown log record: " + entry);
+        }
+        return encoded.build().toByteString();
     }
 
     /** Reads every version. */
@@ -70,63 +104,5 @@ public final class LogRecordCodec {
         Batch batch = WireParts.batch(decided.getBatch());
         return new LogRecord.Decided(
                 WireParts.certificate(decided.getCertificate(), batch.digest(), FormatVersion.NEWEST), batch);
-    }
-
-    private static final class Encoder implements LogRecord.Cases<LogRecordProto.Builder> {
-        private final LogRecordProto.Builder encoded = LogRecordProto.newBuilder();
-        private final FormatVersion version;
-
-        Encoder(FormatVersion version) {
-            this.version = version;
-        }
-
-        @Override
-        public LogRecordProto.Builder wrote(LogRecord.Wrote entry) {
-            return encoded.setWrote(WroteProto.newBuilder()
-                    .setWrite(WireParts.encode(entry.write(), entry.batch().digest(), version))
-                    .setBatch(WireParts.encode(entry.batch())));
-        }
-
-        @Override
-        public LogRecordProto.Builder accepted(LogRecord.Accepted entry) {
-            return encoded.setAccepted(AcceptedProto.newBuilder()
-                    .setAccept(WireParts.encode(entry.accept(), entry.lock().digest(), version))
-                    .setLock(WireParts.encode(entry.lock())));
-        }
-
-        @Override
-        public LogRecordProto.Builder stopped(LogRecord.Stopped entry) {
-            return encoded.setStopped(WireParts.encode(entry.stop()));
-        }
-
-        @Override
-        public LogRecordProto.Builder led(LogRecord.Led entry) {
-            return encoded.setLed(WireParts.encode(entry.regency()));
-        }
-
-        @Override
-        public LogRecordProto.Builder entered(LogRecord.Entered entry) {
-            return entry.sync()
-                    .map(sync -> encoded.setEnteredBy(WireParts.encode(sync)))
-                    .orElseGet(() -> encoded.setEntered(WireParts.encode(entry.regency())));
-        }
-
-        @Override
-        public LogRecordProto.Builder decided(LogRecord.Decided entry) {
-            DecidedProto.Builder decided = DecidedProto.newBuilder()
-                    .setCertificate(entry.batch()
-                            .map(batch -> WireParts.encode(entry.decision(), batch.digest(), version))
-                            .orElseGet(() -> WireParts.encode(entry.decision())));
-            entry.batch().ifPresent(batch -> decided.setBatch(WireParts.encode(batch)));
-            return encoded.setDecided(decided);
-        }
-
-        @Override
-        public LogRecordProto.Builder executed(LogRecord.Executed entry) {
-            return encoded.setExecuted(ExecutedProto.newBuilder()
-                    .setSequence(entry.sequence())
-                    .setPreviousHead(entry.previousHead().bytes())
-                    .setChainHead(entry.chainHead().bytes()));
-        }
     }
 }

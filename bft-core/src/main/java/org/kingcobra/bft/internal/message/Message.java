@@ -7,8 +7,6 @@ import org.kingcobra.bft.model.Digest;
 
 /** What replicas say to each other. The link tells who sent it; what must convince others is signed. */
 public sealed interface Message {
-    void visit(Visitor visitor);
-
     /** Whether it only asks for what the sender lacks: all that a replica without memory may say (rule 11). */
     default boolean isFetch() {
         return false;
@@ -16,10 +14,6 @@ public sealed interface Message {
 
     /** The leader's value for a sequence. {@code vote} is its PROPOSE over the batch's digest. */
     record Propose(Vote vote, Batch batch) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.propose(this);
-        }
 
         /** This message, or the same by digests if the batch is larger than this and all its envelopes went to all. */
         public Message inlineUpTo(int bytesMax) {
@@ -36,36 +30,16 @@ public sealed interface Message {
         public ProposeDigests {
             envelopes = ImmutableList.copyOf(envelopes);
         }
-
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.proposeDigests(this);
-        }
     }
 
     /** A WRITE or an ACCEPT of the sender's, or one that it passes on. */
-    record VoteMessage(Vote vote) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.vote(this);
-        }
-    }
+    record VoteMessage(Vote vote) implements Message {}
 
     /** The sender votes in no regency below that of the vote any more. */
-    record Stop(Vote vote) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.stop(this);
-        }
-    }
+    record Stop(Vote vote) implements Message {}
 
     /** What the sender knows of undecided sequences, for the leader of a new regency. */
-    record StopData(SignedStopData data) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.stopData(this);
-        }
-    }
+    record StopData(SignedStopData data) implements Message {}
 
     /** The Q STOPDATAs from which everybody computes what the new regency starts with. {@code vote} is its leader's SYNC over them. */
     record Sync(Vote vote, List<SignedStopData> proofs) implements Message {
@@ -88,20 +62,10 @@ public sealed interface Message {
             }
             return hasher.digest();
         }
-
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.sync(this);
-        }
     }
 
     /** The sender's state after a sequence. */
-    record Checkpoint(Vote vote) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.checkpoint(this);
-        }
-    }
+    record Checkpoint(Vote vote) implements Message {}
 
     /**
      * Where the sender stands, so that others send again what it has missed (rule 7).
@@ -120,30 +84,16 @@ public sealed interface Message {
         }
 
         @Override
-        public void visit(Visitor visitor) {
-            visitor.status(this);
-        }
-
-        @Override
         public boolean isFetch() {
             return true;
         }
     }
 
     /** A client's envelope that the leader seems to lack. */
-    record Forward(ByteString envelope) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.forward(this);
-        }
-    }
+    record Forward(ByteString envelope) implements Message {}
 
     /** The sender has a certificate for a digest and lacks the batch. */
     record FetchBatch(long sequence, Digest digest) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.fetchBatch(this);
-        }
 
         @Override
         public boolean isFetch() {
@@ -152,87 +102,22 @@ public sealed interface Message {
     }
 
     /** The batch that was asked for; it speaks for itself. */
-    record FoundBatch(long sequence, Batch batch) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.foundBatch(this);
-        }
-    }
+    record FoundBatch(long sequence, Batch batch) implements Message {}
 
     /** A decision with what proves it. */
-    record Decided(Certificate certificate, Batch batch) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.decided(this);
-        }
-    }
+    record Decided(Certificate certificate, Batch batch) implements Message {}
 
     /** The sender's stable checkpoint, for a lagging replica. */
-    record StableCheckpoint(Certificate certificate) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.stableCheckpoint(this);
-        }
-    }
+    record StableCheckpoint(Certificate certificate) implements Message {}
 
     /** The sender waits for its leader, and asks whether that is alive. */
-    record Ping(long executed) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.ping(this);
-        }
-    }
+    record Ping(long executed) implements Message {}
 
     /** The answer to a PING. */
-    record Pong() implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.pong(this);
-        }
-    }
+    record Pong() implements Message {}
 
     /** The sender would leave this regency and all earlier ones. It promises nothing, and goes on voting. */
-    record Suspect(long membership, long regency) implements Message {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.suspect(this);
-        }
-    }
-
-    /** One handler for each message. */
-    interface Visitor {
-        void propose(Propose message);
-
-        void proposeDigests(ProposeDigests message);
-
-        void vote(VoteMessage message);
-
-        void stop(Stop message);
-
-        void stopData(StopData message);
-
-        void sync(Sync message);
-
-        void checkpoint(Checkpoint message);
-
-        void status(Status message);
-
-        void ping(Ping message);
-
-        void pong(Pong message);
-
-        void suspect(Suspect message);
-
-        void forward(Forward message);
-
-        void fetchBatch(FetchBatch message);
-
-        void foundBatch(FoundBatch message);
-
-        void decided(Decided message);
-
-        void stableCheckpoint(StableCheckpoint message);
-    }
+    record Suspect(long membership, long regency) implements Message {}
 
     /**
      * A STOPDATA as its sender signed it, to be shown to others.

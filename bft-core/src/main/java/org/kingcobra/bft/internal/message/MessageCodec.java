@@ -34,9 +34,75 @@ public final class MessageCodec {
     }
 
     public static ByteString encode(Message message, FormatVersion version) {
-        Encoder encoder = new Encoder(version);
-        message.visit(encoder);
-        return encoder.bytes();
+        return toProto(message, version).toByteString();
+    }
+
+    private static OrderMessage toProto(Message message, FormatVersion version) {
+        OrderMessage.Builder encoded = OrderMessage.newBuilder();
+        if (message instanceof Message.Propose propose) {
+            encoded.setPropose(ProposeProto.newBuilder()
+                    .setVote(WireParts.encode(propose.vote(), propose.batch().digest(), version))
+                    .setBatch(WireParts.encode(propose.batch())));
+        } else if (message instanceof Message.ProposeDigests propose) {
+            encoded.setProposeDigests(ProposeDigestsProto.newBuilder()
+                    .setVote(WireParts.encode(propose.vote(), Batch.digestOf(propose.envelopes()), version))
+                    .addAllEnvelopes(Lists.transform(propose.envelopes(), Digest::bytes)));
+        } else if (message instanceof Message.VoteMessage vote) {
+            encoded.setCast(WireParts.encode(vote.vote()));
+        } else if (message instanceof Message.Stop stop) {
+            encoded.setStop(WireParts.encode(stop.vote()));
+        } else if (message instanceof Message.StopData stopData) {
+            encoded.setStopData(WireParts.encode(stopData.data()));
+        } else if (message instanceof Message.Sync sync) {
+            encoded.setSync(WireParts.encode(sync));
+        } else if (message instanceof Message.Checkpoint checkpoint) {
+            encoded.setCheckpoint(WireParts.encode(checkpoint.vote()));
+        } else if (message instanceof Message.Ping ping) {
+            encoded.setPing(ping.executed());
+        } else if (message instanceof Message.Pong) {
+            encoded.setPong(true);
+        } else if (message instanceof Message.Suspect suspect) {
+            encoded.setSuspect(SuspectProto.newBuilder()
+                    .setMembership(suspect.membership())
+                    .setRegency(suspect.regency()));
+        } else if (message instanceof Message.Status status) {
+            encoded.setStatus(statusProto(status));
+        } else if (message instanceof Message.Forward forward) {
+            encoded.setForward(forward.envelope());
+        } else if (message instanceof Message.FetchBatch fetch) {
+            encoded.setFetchBatch(FetchBatchProto.newBuilder()
+                    .setSequence(fetch.sequence())
+                    .setDigest(fetch.digest().bytes()));
+        } else if (message instanceof Message.FoundBatch found) {
+            encoded.setFoundBatch(FoundBatchProto.newBuilder()
+                    .setSequence(found.sequence())
+                    .setBatch(WireParts.encode(found.batch())));
+        } else if (message instanceof Message.Decided decided) {
+            encoded.setDecided(decidedProto(decided, version));
+        } else if (message instanceof Message.StableCheckpoint stable) {
+            encoded.setStableCheckpoint(WireParts.encode(stable.certificate()));
+        } else {
+            throw new IllegalArgumentException("unknown message: " + message);
+        }
+        return encoded.build();
+    }
+
+    private static StatusProto.Builder statusProto(Message.Status status) {
+        return StatusProto.newBuilder()
+                .setMembership(status.membership())
+                .setRegency(status.regency())
+                .setSynced(status.synced())
+                .setStopped(status.stopped())
+                .setExecuted(status.executed())
+                .setStable(status.stable())
+                .setDeferred(status.deferred());
+    }
+
+    private static DecidedProto.Builder decidedProto(Message.Decided decided, FormatVersion version) {
+        return DecidedProto.newBuilder()
+                .setCertificate(
+                        WireParts.encode(decided.certificate(), decided.batch().digest(), version))
+                .setBatch(WireParts.encode(decided.batch()));
     }
 
     public static Optional<Message> decode(ByteString bytes) {
@@ -222,120 +288,5 @@ public final class MessageCodec {
                         WireParts.stopData(evidence.getHiddenLock().getStopData())));
             case EVIDENCE_NOT_SET -> Optional.empty();
         };
-    }
-
-    /** The half of {@link MessageCodec} that encodes: visits one message. */
-    private static final class Encoder implements Message.Visitor {
-        private final OrderMessage.Builder encoded = OrderMessage.newBuilder();
-
-        private final FormatVersion version;
-
-        Encoder(FormatVersion version) {
-            this.version = version;
-        }
-
-        ByteString bytes() {
-            return encoded.build().toByteString();
-        }
-
-        @Override
-        public void propose(Message.Propose message) {
-            encoded.setPropose(ProposeProto.newBuilder()
-                    .setVote(WireParts.encode(message.vote(), message.batch().digest(), version))
-                    .setBatch(WireParts.encode(message.batch())));
-        }
-
-        @Override
-        public void proposeDigests(Message.ProposeDigests message) {
-            encoded.setProposeDigests(ProposeDigestsProto.newBuilder()
-                    .setVote(WireParts.encode(message.vote(), Batch.digestOf(message.envelopes()), version))
-                    .addAllEnvelopes(Lists.transform(message.envelopes(), Digest::bytes)));
-        }
-
-        @Override
-        public void vote(Message.VoteMessage message) {
-            encoded.setCast(WireParts.encode(message.vote()));
-        }
-
-        @Override
-        public void stop(Message.Stop message) {
-            encoded.setStop(WireParts.encode(message.vote()));
-        }
-
-        @Override
-        public void stopData(Message.StopData message) {
-            encoded.setStopData(WireParts.encode(message.data()));
-        }
-
-        @Override
-        public void sync(Message.Sync message) {
-            encoded.setSync(WireParts.encode(message));
-        }
-
-        @Override
-        public void checkpoint(Message.Checkpoint message) {
-            encoded.setCheckpoint(WireParts.encode(message.vote()));
-        }
-
-        @Override
-        public void ping(Message.Ping message) {
-            encoded.setPing(message.executed());
-        }
-
-        @Override
-        public void pong(Message.Pong message) {
-            encoded.setPong(true);
-        }
-
-        @Override
-        public void suspect(Message.Suspect message) {
-            encoded.setSuspect(SuspectProto.newBuilder()
-                    .setMembership(message.membership())
-                    .setRegency(message.regency()));
-        }
-
-        @Override
-        public void status(Message.Status message) {
-            encoded.setStatus(StatusProto.newBuilder()
-                    .setMembership(message.membership())
-                    .setRegency(message.regency())
-                    .setSynced(message.synced())
-                    .setStopped(message.stopped())
-                    .setExecuted(message.executed())
-                    .setStable(message.stable())
-                    .setDeferred(message.deferred()));
-        }
-
-        @Override
-        public void forward(Message.Forward message) {
-            encoded.setForward(message.envelope());
-        }
-
-        @Override
-        public void fetchBatch(Message.FetchBatch message) {
-            encoded.setFetchBatch(FetchBatchProto.newBuilder()
-                    .setSequence(message.sequence())
-                    .setDigest(message.digest().bytes()));
-        }
-
-        @Override
-        public void foundBatch(Message.FoundBatch message) {
-            encoded.setFoundBatch(FoundBatchProto.newBuilder()
-                    .setSequence(message.sequence())
-                    .setBatch(WireParts.encode(message.batch())));
-        }
-
-        @Override
-        public void decided(Message.Decided message) {
-            encoded.setDecided(DecidedProto.newBuilder()
-                    .setCertificate(WireParts.encode(
-                            message.certificate(), message.batch().digest(), version))
-                    .setBatch(WireParts.encode(message.batch())));
-        }
-
-        @Override
-        public void stableCheckpoint(Message.StableCheckpoint message) {
-            encoded.setStableCheckpoint(WireParts.encode(message.certificate()));
-        }
     }
 }

@@ -12,27 +12,16 @@ import org.kingcobra.bft.model.Digest;
  * CHECKPOINT waits for every earlier record (rule 10).
  */
 public sealed interface Effect {
-    void visit(Visitor visitor);
-
     /** Whether others rely on this replica to remember all earlier decisions after a crash. */
     default boolean vouchesForDecisions() {
         return false;
     }
 
     /** To one other replica; may get lost. */
-    record Send(int to, Message message) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.send(this);
-        }
-    }
+    record Send(int to, Message message) implements Effect {}
 
     /** To all other replicas. */
     record Broadcast(Message message) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.broadcast(this);
-        }
 
         /** A quorum of CHECKPOINTs proves to a new leader that what led there needs no more proposals (rule 5). */
         @Override
@@ -42,82 +31,26 @@ public sealed interface Effect {
     }
 
     /** To the log. */
-    record Append(LogRecord entry) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.append(this);
-        }
-    }
+    record Append(LogRecord entry) implements Effect {}
 
     /** The next batch to be executed; answered by {@link Event.Executed}. */
-    record Deliver(Certificate decision, Batch batch) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.deliver(this);
-        }
-    }
+    record Deliver(Certificate decision, Batch batch) implements Effect {}
 
     /** Others have cut their logs at this checkpoint, and this replica is not as far: it needs the state. */
-    record Behind(Certificate checkpoint) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.behind(this);
-        }
-    }
+    record Behind(Certificate checkpoint) implements Effect {}
 
     /**
      * A quorum has certified another state than this replica has. It needs the checkpoint's state, and delivers nothing
      * before {@link Event.Restored}.
      */
-    record Diverged(Certificate checkpoint) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.diverged(this);
-        }
-    }
+    record Diverged(Certificate checkpoint) implements Effect {}
 
     /** This incarnation is no member yet: submit a REJOIN with its nonce (rule 11). */
-    record Rejoin(Digest nonce) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.rejoin(this);
-        }
-    }
+    record Rejoin(Digest nonce) implements Effect {}
 
     /** What is older than a checkpoint may go, from the log and from memory, once its state is on disk. */
-    record Stable(Certificate checkpoint) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.stable(this);
-        }
-    }
+    record Stable(Certificate checkpoint) implements Effect {}
 
     /** Proof that a replica is Byzantine. */
-    record Report(Evidence evidence) implements Effect {
-        @Override
-        public void visit(Visitor visitor) {
-            visitor.report(this);
-        }
-    }
-
-    /** One for each effect. */
-    interface Visitor {
-        void send(Send effect);
-
-        void broadcast(Broadcast effect);
-
-        void append(Append effect);
-
-        void deliver(Deliver effect);
-
-        void behind(Behind effect);
-
-        void diverged(Diverged effect);
-
-        void rejoin(Rejoin effect);
-
-        void stable(Stable effect);
-
-        void report(Report effect);
-    }
+    record Report(Evidence evidence) implements Effect {}
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
 
 /** The sequences between the stable checkpoint and the end of the log, and how far this replica is. */
 final class Instances {
@@ -114,6 +115,25 @@ final class Instances {
             place--; // there is a gap
         }
         return (int) place;
+    }
+
+    /** Puts a logged vote or decision back into its instance, after a restart. */
+    void recall(LogRecord entry) {
+        if (entry instanceof LogRecord.Wrote wrote) {
+            remembered(wrote.write().slot().sequence()).ifPresent(instance -> {
+                instance.hold(wrote.batch());
+                instance.recallWrite(wrote.write());
+            });
+        } else if (entry instanceof LogRecord.Accepted accepted) {
+            remembered(accepted.accept().slot().sequence())
+                    .ifPresent(instance -> instance.recallAccept(accepted.accept(), accepted.lock()));
+        } else if (entry instanceof LogRecord.Decided decided) {
+            remembered(decided.decision().sequence()).ifPresent(instance -> {
+                decided.batch().ifPresent(instance::hold);
+                instance.decide(decided.decision());
+                instance.logged();
+            });
+        }
     }
 
     /** The instance of something that was written down; none where the state covers it. */

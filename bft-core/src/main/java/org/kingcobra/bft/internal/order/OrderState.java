@@ -23,7 +23,6 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
-import org.kingcobra.bft.internal.order.PastVotes.RecalledVotes;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
@@ -64,10 +63,10 @@ final class OrderState {
                 new RequestPool(settings.pendingEnvelopesMax(), settings.batchEnvelopesMax(), settings.batchBytesMax());
         this.retained = new RetainedDecisions(settings);
         this.past = new PastVotes();
-        RecalledVotes recalled = new RecalledVotes(instances);
+
         for (LogRecord entry : incarnation.records()) {
-            entry.match(past);
-            entry.match(recalled);
+            past.add(entry);
+            instances.recall(entry);
         }
         this.roster = incarnation.roster();
         this.nextRoster = incarnation.nextRoster();
@@ -347,7 +346,7 @@ final class OrderState {
 
     void emit(Effect effect) {
         if (effect instanceof Effect.Append append) {
-            append.entry().match(past);
+            past.add(append.entry());
         }
         effects.add(effect);
     }

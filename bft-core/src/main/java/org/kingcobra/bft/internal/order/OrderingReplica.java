@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Routing;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.membership.Configuration;
@@ -28,15 +29,14 @@ public final class OrderingReplica {
     private final LeaderTimeout timeout;
     private final LeaderTerm term;
     private final Timers timers;
-    final Admitting admitting;
-    final LeaderChange leaderChange;
-    final Checkpoints checkpoints;
-    final Retransmission fetching;
-    final Voting voting;
-    final Proposing proposing;
-    private final EventHandlers eventHandlers = new EventHandlers();
+    private final Admitting admitting;
+    private final LeaderChange leaderChange;
+    private final Checkpoints checkpoints;
+    private final Retransmission retransmission;
+    private final Voting voting;
+    private final Proposing proposing;
 
-    final FailureDetector detector;
+    private final FailureDetector detector;
     private final EarlyMessages early;
     private boolean isAwake;
 
@@ -58,10 +58,10 @@ public final class OrderingReplica {
         voting = new Voting(state, leaderChange);
         proposing = new Proposing(state, admitting, voting, leaderChange, term);
         checkpoints = new Checkpoints(state, timeout);
-        fetching = new Retransmission(state, leaderChange, checkpoints);
+        retransmission = new Retransmission(state, leaderChange, checkpoints);
         detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
-        timers = new Timers(state, timeout, fetching, detector, admitting);
+        timers = new Timers(state, timeout, retransmission, detector, admitting);
     }
 
     /**
@@ -71,11 +71,110 @@ public final class OrderingReplica {
      */
     public List<Effect> step(Event event, long nowMicros) {
         beginAt(nowMicros);
-        event.visit(eventHandlers);
+        onEvent(event);
         while (wasSynced != state.regencies.isSynced() || !followed.equals(Optional.of(regency()))) {
             followRegency();
         }
         return state.takeEffects();
+    }
+
+    /** The index of the protocol: the rule that each message triggers. */
+    private void onMessage(int from, Message message) {
+        if (message instanceof Message.Forward forward) {
+            admitting.onForward(from, forward.envelope());
+        } else if (message instanceof Message.Propose propose) {
+            proposing.onPropose(propose);
+        } else if (message instanceof Message.ProposeDigests propose) {
+            proposing.onProposeDigests(propose);
+        } else if (message instanceof Message.VoteMessage vote) {
+            if (vote.vote().kind() == SignedKind.PROPOSE) {
+                proposing.onRelayedProposal(vote.vote());
+            } else {
+                voting.onVote(from, vote.vote());
+            }
+        } else if (message instanceof Message.Stop stop) {
+            leaderChange.onStop(stop.vote());
+            detector.countSuspicions();
+        } else if (message instanceof Message.StopData stopData) {
+            leaderChange.onStopData(stopData.data());
+        } else if (message instanceof Message.Sync sync) {
+            leaderChange.onSync(sync);
+        } else if (message instanceof Message.Checkpoint checkpoint) {
+            checkpoints.onCheckpoint(checkpoint.vote());
+        } else if (message instanceof Message.StableCheckpoint stable) {
+            checkpoints.onStableCheckpoint(stable.certificate());
+        } else if (message instanceof Message.Ping ping) {
+            detector.onPing(from, ping);
+        } else if (message instanceof Message.Pong) {
+            detector.onPong(from);
+        } else if (message instanceof Message.Suspect suspect) {
+            detector.onSuspect(from, suspect);
+        } else if (message instanceof Message.Status status) {
+            retransmission.onStatus(from, status);
+        } else if (message instanceof Message.FetchBatch fetch) {
+            retransmission.onFetchBatch(from, fetch);
+        } else if (message instanceof Message.FoundBatch found) {
+            retransmission.onFoundBatch(found);
+        } else if (message instanceof Message.Decided decided) {
+            retransmission.onDecided(decided);
+        } else {
+            throw new IllegalArgumentException("unknown message: " + message);
+        }
+    }
+
+    private void onEvent(Event event) {
+        if (event instanceof Event.Received received) {
+            onReceived(received);
+        } else if (event instanceof Event.Executed executed) {
+            onExecuted(executed);
+            retransmission.onProgress();
+            voting.advanceAll();
+        } else if (event instanceof Event.Reached reached) {
+            checkpoints.onReached(reached.sequence(), reached.state());
+            retransmission.onProgress();
+        } else if (event instanceof Event.Deferred deferred) {
+            checkpoints.onDeferred(deferred.sequence());
+            retransmission.onProgress();
+            voting.advanceAll();
+        } else if (event instanceof Event.Restored restored) {
+            onRestored(restored);
+            voting.advanceAll();
+        } else if (event instanceof Event.UpToDate) {
+            timers.mayRejoin();
+        } else if (event instanceof Event.Linked linked) {
+            detector.onLink(linked.peer(), true);
+            retransmission.onLinked(linked.peer());
+        } else if (event instanceof Event.Unlinked unlinked) {
+            detector.onLink(unlinked.peer(), false);
+        } else if (event instanceof Event.HandOver) {
+            isStopping = true;
+            stepDownIfStopping();
+        } else if (event instanceof Event.Settled) {
+            if (state.isLeaderVacant()) {
+                leaderChange.suspectLeader();
+            }
+            voting.onSettled();
+            proposing.proposePending();
+        } else if (event instanceof Event.Tick) {
+            timers.tick();
+            voting.advanceAll();
+            proposing.proposePending();
+        } else {
+            throw new IllegalArgumentException("unknown event: " + event);
+        }
+    }
+
+    /** Handles a message. If its regency has not started yet, keeps it for later. */
+    private void onReceived(Event.Received event) {
+        state.refusal = Optional.empty();
+        onMessage(event.from(), event.message());
+        boolean mayBeEarly = state.refusal
+                .filter(why -> why == Refusal.OTHER_REGENCY || why == Refusal.NOT_NEEDED)
+                .isPresent();
+        if (mayBeEarly) {
+            early.offer(event.from(), event.message());
+        }
+        voting.advanceAll();
     }
 
     /** On a regency that was installed or has started: do at once what would otherwise wait for the status timer. */
@@ -86,9 +185,9 @@ public final class OrderingReplica {
         term.onRegency();
         detector.onRegency();
 
-        early.take().forEach(eventHandlers::received);
+        early.take().forEach(this::onReceived);
         if (wasSynced) {
-            fetching.onRegencyStarted();
+            retransmission.onRegencyStarted();
         }
         stepDownIfStopping();
         state.refusal = ofThisStep;
@@ -150,7 +249,7 @@ public final class OrderingReplica {
                 + ", stable " + state.instances.stableSequence() + ", waiting " + state.pool.size();
     }
 
-    private void executed(Event.Executed done) {
+    private void onExecuted(Event.Executed done) {
         term.onExecuted(state.waitingSinceMicros());
         state.instances.execute(done.sequence());
         detector.onExecuted();
@@ -170,7 +269,7 @@ public final class OrderingReplica {
     }
 
     /** The state is now that of a checkpoint. Later decisions follow. */
-    private void restored(Event.Restored done) {
+    private void onRestored(Event.Restored done) {
         timers.mayRejoin();
         Certificate checkpoint = done.checkpoint();
         if (checkpoint.sequence() > state.instances.executed() || state.isDiverged()) {
@@ -180,7 +279,7 @@ public final class OrderingReplica {
             state.pool.startOver(); // what this replica proposed may have found no room
             timeout.startOver(state.nowMicros);
             checkpoints.onRestored(checkpoint);
-            fetching.onRestored();
+            retransmission.onRestored();
             stepDownIfLedBefore();
         }
     }
@@ -323,86 +422,6 @@ public final class OrderingReplica {
     /** The size of the replicated state. It limits the decisions that are retained for lagging peers. */
     public void setStateBytes(long bytes) {
         state.retained.setStateBytes(bytes);
-    }
-
-    private final class EventHandlers implements Event.Visitor {
-        @Override
-        public void received(Event.Received event) {
-            state.refusal = Optional.empty();
-            event.message().visit(new MessageHandlers(OrderingReplica.this, event.from()));
-            boolean mayBeEarly = state.refusal
-                    .filter(why -> why == Refusal.OTHER_REGENCY || why == Refusal.NOT_NEEDED)
-                    .isPresent();
-            if (mayBeEarly) {
-                early.offer(event.from(), event.message());
-            }
-            voting.advanceAll();
-        }
-
-        @Override
-        public void executed(Event.Executed event) {
-            OrderingReplica.this.executed(event);
-            fetching.onProgress();
-            voting.advanceAll();
-        }
-
-        @Override
-        public void reached(Event.Reached event) {
-            checkpoints.onReached(event.sequence(), event.state());
-            fetching.onProgress();
-        }
-
-        @Override
-        public void deferred(Event.Deferred event) {
-            checkpoints.onDeferred(event.sequence());
-            fetching.onProgress();
-            voting.advanceAll();
-        }
-
-        @Override
-        public void restored(Event.Restored event) {
-            OrderingReplica.this.restored(event);
-            voting.advanceAll();
-        }
-
-        @Override
-        public void upToDate(Event.UpToDate event) {
-            timers.mayRejoin();
-        }
-
-        @Override
-        public void linked(Event.Linked event) {
-            detector.onLink(event.peer(), true);
-            fetching.onLinked(event.peer());
-        }
-
-        @Override
-        public void unlinked(Event.Unlinked event) {
-            detector.onLink(event.peer(), false);
-        }
-
-        @Override
-        public void handOver(Event.HandOver event) {
-            isStopping = true;
-            stepDownIfStopping();
-        }
-
-        @Override
-        public void settled(Event.Settled event) {
-            if (state.isLeaderVacant()) {
-                leaderChange.suspectLeader();
-            }
-            voting.onSettled();
-            proposing.proposePending();
-        }
-
-        /** Also for shells that never say that nothing waits. */
-        @Override
-        public void tick(Event.Tick event) {
-            timers.tick();
-            voting.advanceAll();
-            proposing.proposePending();
-        }
     }
 
     /**

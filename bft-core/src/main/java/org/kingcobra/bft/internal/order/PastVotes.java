@@ -10,7 +10,7 @@ import org.kingcobra.bft.internal.message.Vote;
  * This incarnation's promises in each membership: the regencies that it entered, stopped and led. They bind it after a
  * restart, and after its state was set back (rule 10).
  */
-final class PastVotes implements LogRecord.Cases<Boolean> {
+final class PastVotes {
     private final TreeMap<Long, Vote> stops = new TreeMap<>();
     private final TreeMap<Long, Long> regencies = new TreeMap<>();
     private final TreeMap<Long, Long> led = new TreeMap<>();
@@ -48,110 +48,29 @@ final class PastVotes implements LogRecord.Cases<Boolean> {
         return lastLed != null && lastLed >= regency;
     }
 
-    @Override
-    public Boolean wrote(LogRecord.Wrote entry) {
-        entered(entry.write().slot());
-        return true;
+    /** Takes the promise that a log record holds. Decisions and answers hold none. */
+    void add(LogRecord entry) {
+        if (entry instanceof LogRecord.Wrote wrote) {
+            enter(wrote.write().slot());
+        } else if (entry instanceof LogRecord.Accepted accepted) {
+            enter(accepted.accept().slot());
+        } else if (entry instanceof LogRecord.Stopped stopped) {
+            newestMembership = Math.max(newestMembership, stopped.stop().slot().membership());
+            stops.merge(stopped.stop().slot().membership(), stopped.stop(), PastVotes::later);
+        } else if (entry instanceof LogRecord.Led lead) {
+            enter(lead.regency());
+            led.merge(lead.regency().membership(), lead.regency().regency(), Math::max);
+        } else if (entry instanceof LogRecord.Entered entered) {
+            enter(entered.regency());
+        }
     }
 
-    @Override
-    public Boolean accepted(LogRecord.Accepted entry) {
-        entered(entry.accept().slot());
-        return true;
-    }
-
-    @Override
-    public Boolean stopped(LogRecord.Stopped entry) {
-        newestMembership = Math.max(newestMembership, entry.stop().slot().membership());
-        stops.merge(entry.stop().slot().membership(), entry.stop(), PastVotes::later);
-        return true;
-    }
-
-    @Override
-    public Boolean led(LogRecord.Led entry) {
-        entered(entry.regency());
-        led.merge(entry.regency().membership(), entry.regency().regency(), Math::max);
-        return true;
-    }
-
-    @Override
-    public Boolean entered(LogRecord.Entered entry) {
-        entered(entry.regency());
-        return true;
-    }
-
-    @Override
-    public Boolean decided(LogRecord.Decided entry) {
-        return true; // no promise
-    }
-
-    @Override
-    public Boolean executed(LogRecord.Executed entry) {
-        return true; // no promise
-    }
-
-    private void entered(Slot slot) {
+    private void enter(Slot slot) {
         newestMembership = Math.max(newestMembership, slot.membership());
         regencies.merge(slot.membership(), slot.regency(), Math::max);
     }
 
     private static Vote later(Vote first, Vote second) {
         return first.slot().regency() >= second.slot().regency() ? first : second;
-    }
-
-    /** Puts the logged votes and decisions back into the instances. */
-    static final class RecalledVotes implements LogRecord.Cases<Boolean> {
-        private final Instances instances;
-
-        RecalledVotes(Instances instances) {
-            this.instances = instances;
-        }
-
-        @Override
-        public Boolean wrote(LogRecord.Wrote entry) {
-            instances.remembered(entry.write().slot().sequence()).ifPresent(instance -> {
-                instance.hold(entry.batch());
-                instance.recallWrite(entry.write());
-            });
-            return true;
-        }
-
-        @Override
-        public Boolean accepted(LogRecord.Accepted entry) {
-            instances
-                    .remembered(entry.accept().slot().sequence())
-                    .ifPresent(instance -> instance.recallAccept(entry.accept(), entry.lock()));
-            return true;
-        }
-
-        @Override
-        public Boolean stopped(LogRecord.Stopped entry) {
-            return true; // no instance's business
-        }
-
-        @Override
-        public Boolean led(LogRecord.Led entry) {
-            return true; // no instance's business
-        }
-
-        @Override
-        public Boolean entered(LogRecord.Entered entry) {
-            return true; // no instance's business
-        }
-
-        @Override
-        public Boolean decided(LogRecord.Decided entry) {
-            instances.remembered(entry.decision().sequence()).ifPresent(instance -> {
-                entry.batch().ifPresent(instance::hold);
-                instance.decide(entry.decision());
-                instance.logged();
-            });
-            return true;
-        }
-
-        @Override
-        public Boolean executed(LogRecord.Executed entry) {
-            return true; // no instance's business
-        }
     }
 }

@@ -42,7 +42,6 @@ final class ExecutionStage {
     private final AnswerLog answers;
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
-    private final TransferEffects transferEffects = new TransferEffects();
 
     /** Decisions that wait for archive files. */
     private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
@@ -115,20 +114,20 @@ final class ExecutionStage {
     void start() {
         reconfiguring.read(host);
         reconfiguring.follow();
-        perform(transfer.use(host.archive(), clock.nowMicros()));
+        performTransfer(transfer.use(host.archive(), clock.nowMicros()));
         if (!order.takesPart()) {
-            perform(transfer.start(clock.nowMicros()));
+            performTransfer(transfer.start(clock.nowMicros()));
         }
     }
 
     void receive(int from, TransferMessage message) {
         reconfiguring.receive(from, message, clock.nowMicros());
-        perform(transfer.received(from, message, clock.nowMicros()));
+        performTransfer(transfer.received(from, message, clock.nowMicros()));
     }
 
     void tick() {
         digestSomePages();
-        perform(transfer.tick(clock.nowMicros()));
+        performTransfer(transfer.tick(clock.nowMicros()));
     }
 
     long nextWakeMicros() {
@@ -162,7 +161,7 @@ final class ExecutionStage {
 
     /** Fetches the state of this checkpoint, or of a later one. */
     void need(Certificate checkpoint) {
-        perform(transfer.need(checkpoint, clock.nowMicros()));
+        performTransfer(transfer.need(checkpoint, clock.nowMicros()));
     }
 
     void stable(Certificate checkpoint) {
@@ -249,69 +248,57 @@ final class ExecutionStage {
     }
 
     // Neither state transfer nor order is in the middle of a step when the other's effects happen.
-    private void perform(List<TransferEffect> effects) {
-        effects.forEach(effect -> effect.visit(transferEffects));
+    private void performTransfer(List<TransferEffect> effects) {
+        effects.forEach(this::performTransfer);
     }
 
-    private final class TransferEffects implements TransferEffect.Visitor {
-        @Override
-        public void send(TransferEffect.Send effect) {
-            if (reconfiguring.peers().contains(effect.to())) {
-                around.send(effect.to(), effect.message());
+    private void performTransfer(TransferEffect effect) {
+        if (effect instanceof TransferEffect.Send send) {
+            if (reconfiguring.peers().contains(send.to())) {
+                around.send(send.to(), send.message());
             }
-        }
-
-        @Override
-        public void show(TransferEffect.Show effect) {
-            broadcast(new Message.StableCheckpoint(effect.checkpoint()));
-        }
-
-        @Override
-        public void install(TransferEffect.Install effect) {
-            Snapshot state = effect.state();
-            long sequence = state.sequence();
-            if (sequence <= host.sequence() && !(order.isDiverged() && sequence >= order.stableSequence())) {
-                events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
-                return;
-            }
-            BatchExecutor given =
-                    CheckpointStates.restored(state, parts.newHost().get(), host);
-            OptionalLong fork = host.fork(given);
-            if (fork.isPresent()) {
-                throw new ForkException(fork.getAsLong(), host.sequence());
-            }
-            host = given;
-            reconfiguring.read(host);
-            announcing.read(host);
-            accusing.read(host);
-            answers.restored();
-            checkpoints.restored(state);
-            scheduleAfter(state);
-            barrier.takeOver(CheckpointStates.snapshot(state));
-            around.restored(host);
-            nextTransferMicros = clock.nowMicros() + 2 * parts.order().statusMicros();
-            events.add(new Event.Restored(state.checkpoint(), Rosters.current(host), Rosters.next(host)));
-
-            perform(transfer.use(host.archive(), clock.nowMicros()));
-        }
-
-        @Override
-        public void warn(TransferEffect.Warn effect) {
-            if (effect.isDamage()) {
-                around.damaged(effect.what());
+        } else if (effect instanceof TransferEffect.Show show) {
+            broadcast(new Message.StableCheckpoint(show.checkpoint()));
+        } else if (effect instanceof TransferEffect.Install install) {
+            install(install.state());
+        } else if (effect instanceof TransferEffect.Warn warn) {
+            if (warn.isDamage()) {
+                around.damaged(warn.what());
             } else {
-                around.warn(effect.what());
+                around.warn(warn.what());
             }
-        }
-
-        @Override
-        public void nothingNewer(TransferEffect.NothingNewer effect) {
+        } else if (effect instanceof TransferEffect.NothingNewer) {
             events.add(new Event.UpToDate());
+        } else if (effect instanceof TransferEffect.Suspect suspect) {
+            around.suspect(suspect.donor(), suspect.why());
+        } else {
+            throw new IllegalArgumentException("unknown effect: " + effect);
         }
+    }
 
-        @Override
-        public void suspect(TransferEffect.Suspect effect) {
-            around.suspect(effect.donor(), effect.why());
+    private void install(Snapshot state) {
+        long sequence = state.sequence();
+        if (sequence <= host.sequence() && !(order.isDiverged() && sequence >= order.stableSequence())) {
+            events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
+            return;
         }
+        BatchExecutor given = CheckpointStates.restored(state, parts.newHost().get(), host);
+        OptionalLong fork = host.fork(given);
+        if (fork.isPresent()) {
+            throw new ForkException(fork.getAsLong(), host.sequence());
+        }
+        host = given;
+        reconfiguring.read(host);
+        announcing.read(host);
+        accusing.read(host);
+        answers.restored();
+        checkpoints.restored(state);
+        scheduleAfter(state);
+        barrier.takeOver(CheckpointStates.snapshot(state));
+        around.restored(host);
+        nextTransferMicros = clock.nowMicros() + 2 * parts.order().statusMicros();
+        events.add(new Event.Restored(state.checkpoint(), Rosters.current(host), Rosters.next(host)));
+
+        performTransfer(transfer.use(host.archive(), clock.nowMicros()));
     }
 }

@@ -37,7 +37,6 @@ public final class ReplicaNode {
     private final OrderingReplica order;
     private final ExecutionStage stage;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
-    private final OrderEffects orderEffects = new OrderEffects();
     private final Optional<ReplicaLog> log;
     private final WriteBarrier barrier;
     private final AwakeClock clock;
@@ -378,63 +377,43 @@ public final class ReplicaNode {
     }
 
     private void happenAll(List<Effect> released) {
-        released.forEach(effect -> effect.visit(orderEffects));
+        released.forEach(this::perform);
     }
 
-    private final class OrderEffects implements Effect.Visitor {
-        @Override
-        public void send(Effect.Send effect) {
-            if (stage.reconfiguring().peers().contains(effect.to())) { // An old certificate may name a removed seat.
-                around.send(effect.to(), effect.message());
+    /** An {@link Effect.Append} never gets here, because the write barrier consumes it. */
+    private void perform(Effect effect) {
+        if (effect instanceof Effect.Send send) {
+            if (stage.reconfiguring().peers().contains(send.to())) { // An old certificate may name a removed seat.
+                around.send(send.to(), send.message());
             }
-        }
-
-        @Override
-        public void broadcast(Effect.Broadcast effect) {
-            stage.broadcast(effect.message());
-        }
-
-        @Override
-        public void append(Effect.Append effect) {
-            throw new IllegalStateException("expected the barrier to keep " + effect);
-        }
-
-        @Override
-        public void deliver(Effect.Deliver effect) {
-            stage.deliver(effect);
-        }
-
-        @Override
-        public void behind(Effect.Behind effect) {
-            stage.behind(effect.checkpoint());
-        }
-
-        @Override
-        public void diverged(Effect.Diverged effect) {
-            around.diverged(effect.checkpoint().sequence());
-            log.ifPresent(kept -> around.warn(kept.keepVotes(effect.checkpoint().sequence())
-                    .map(note -> "keeps its votes until you delete its file " + note
-                            + ". If the service is deterministic, run 'kingcobra audit' on the folders of all replicas")
-                    .orElse("has no room to keep its votes: copy its folder now, for 'kingcobra audit'")));
-            stage.need(effect.checkpoint());
-        }
-
-        @Override
-        public void rejoin(Effect.Rejoin effect) {
+        } else if (effect instanceof Effect.Broadcast broadcast) {
+            stage.broadcast(broadcast.message());
+        } else if (effect instanceof Effect.Deliver deliver) {
+            stage.deliver(deliver);
+        } else if (effect instanceof Effect.Behind behind) {
+            stage.behind(behind.checkpoint());
+        } else if (effect instanceof Effect.Diverged diverged) {
+            onDiverged(diverged.checkpoint());
+        } else if (effect instanceof Effect.Rejoin rejoin) {
             around.rejoin(
-                    CoreCommands.rejoin(effect.nonce().bytes()),
+                    CoreCommands.rejoin(rejoin.nonce().bytes()),
                     host().firstFreeOperation(parts.replica().identity().id()));
+        } else if (effect instanceof Effect.Stable stable) {
+            stage.stable(stable.checkpoint());
+        } else if (effect instanceof Effect.Report report) {
+            around.report(report.evidence());
+            stage.accusing().report(report.evidence());
+        } else {
+            throw new IllegalArgumentException("unexpected effect: " + effect);
         }
+    }
 
-        @Override
-        public void stable(Effect.Stable effect) {
-            stage.stable(effect.checkpoint());
-        }
-
-        @Override
-        public void report(Effect.Report effect) {
-            around.report(effect.evidence());
-            stage.accusing().report(effect.evidence());
-        }
+    private void onDiverged(Certificate checkpoint) {
+        around.diverged(checkpoint.sequence());
+        log.ifPresent(kept -> around.warn(kept.keepVotes(checkpoint.sequence())
+                .map(note -> "keeps its votes until you delete its file " + note
+                        + ". If the service is deterministic, run 'kingcobra audit' on the folders of all replicas")
+                .orElse("has no room to keep its votes: copy its folder now, for 'kingcobra audit'")));
+        stage.need(checkpoint);
     }
 }

@@ -117,7 +117,7 @@ public final class StateTransfer {
     /** From an authenticated peer. */
     public List<TransferEffect> received(int peer, TransferMessage message, long atMicros) {
         nowMicros = atMicros;
-        message.visit(new MessagesOf(peer));
+        onMessage(peer, message);
         return goOn();
     }
 
@@ -133,7 +133,7 @@ public final class StateTransfer {
                 || question instanceof TransferMessage.AskManifest
                 || question instanceof TransferMessage.AskChunk
                 || question instanceof TransferMessage.AskFile) {
-            question.visit(new MessagesOf(asker));
+            onMessage(asker, question);
         }
         List<TransferEffect> answers = effects;
         effects = earlier;
@@ -160,6 +160,34 @@ public final class StateTransfer {
     /** Whether a state is being looked for or taken. */
     public boolean isUnderWay() {
         return survey.isPresent() || download.isPresent();
+    }
+
+    /** Requests go to the snapshot server. Responses go to the poll, the download or the archive repair. */
+    private void onMessage(int peer, TransferMessage message) {
+        if (message instanceof TransferMessage.AskCheckpoint) {
+            donor.askedForCheckpoint(peer);
+        } else if (message instanceof TransferMessage.NewestCheckpoint newest) {
+            if (survey.isPresent() && newest.certificate().stream().allMatch(this::isValid)) {
+                survey.get().add(peer, newest.certificate());
+            }
+        } else if (message instanceof TransferMessage.AskManifest ask) {
+            donor.askedForManifest(peer, ask.sequence(), nowMicros);
+        } else if (message instanceof TransferMessage.FoundManifest found) {
+            download.ifPresent(running -> running.received(peer, found));
+        } else if (message instanceof TransferMessage.AskChunk ask) {
+            donor.askedForChunk(peer, ask, nowMicros);
+        } else if (message instanceof TransferMessage.FoundChunk found) {
+            download.ifPresent(running -> running.received(peer, found));
+        } else if (message instanceof TransferMessage.AskFile ask) {
+            repair.ifPresent(files -> donor.askedForFile(peer, ask.root(), files.archive(), nowMicros));
+        } else if (message instanceof TransferMessage.FoundFile found) {
+            repair.ifPresent(files -> files.received(peer, found));
+        } else if (message instanceof TransferMessage.Gone gone) {
+            download.ifPresent(running -> running.received(peer, gone));
+        } else if (!(message instanceof TransferMessage.AskLinks || message instanceof TransferMessage.FoundLinks)) {
+            // The replica itself handles the links of the configuration chain.
+            throw new IllegalArgumentException("unknown message: " + message);
+        }
     }
 
     private List<TransferEffect> want(long sequence, long atMicros) {
@@ -307,71 +335,5 @@ public final class StateTransfer {
 
     private boolean isValid(Certificate checkpoint) {
         return membership.accepts(checkpoint, SignedKind.CHECKPOINT);
-    }
-
-    /** Questions go to the donor; answers to the survey, or to the download that asked. */
-    private final class MessagesOf implements TransferMessage.Visitor {
-        private final int peer;
-
-        MessagesOf(int peer) {
-            this.peer = peer;
-        }
-
-        @Override
-        public void askCheckpoint(TransferMessage.AskCheckpoint message) {
-            donor.askedForCheckpoint(peer);
-        }
-
-        @Override
-        public void newestCheckpoint(TransferMessage.NewestCheckpoint message) {
-            if (survey.isPresent() && message.certificate().stream().allMatch(StateTransfer.this::isValid)) {
-                survey.get().add(peer, message.certificate());
-            }
-        }
-
-        @Override
-        public void askManifest(TransferMessage.AskManifest message) {
-            donor.askedForManifest(peer, message.sequence(), nowMicros);
-        }
-
-        @Override
-        public void foundManifest(TransferMessage.FoundManifest message) {
-            download.ifPresent(running -> running.received(peer, message));
-        }
-
-        @Override
-        public void askChunk(TransferMessage.AskChunk message) {
-            donor.askedForChunk(peer, message, nowMicros);
-        }
-
-        @Override
-        public void foundChunk(TransferMessage.FoundChunk message) {
-            download.ifPresent(running -> running.received(peer, message));
-        }
-
-        @Override
-        public void askFile(TransferMessage.AskFile message) {
-            repair.ifPresent(files -> donor.askedForFile(peer, message.root(), files.archive(), nowMicros));
-        }
-
-        @Override
-        public void foundFile(TransferMessage.FoundFile message) {
-            repair.ifPresent(files -> files.received(peer, message));
-        }
-
-        @Override
-        public void askLinks(TransferMessage.AskLinks message) {
-            // The replica answers this itself.
-        }
-
-        @Override
-        public void foundLinks(TransferMessage.FoundLinks message) {
-            // The replica verifies this itself.
-        }
-
-        @Override
-        public void gone(TransferMessage.Gone message) {
-            download.ifPresent(running -> running.received(peer, message));
-        }
     }
 }

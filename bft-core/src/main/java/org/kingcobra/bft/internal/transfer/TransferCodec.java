@@ -19,9 +19,46 @@ public final class TransferCodec {
     private TransferCodec() {}
 
     public static ByteString encode(TransferMessage message) {
-        Encoder encoder = new Encoder();
-        message.visit(encoder);
-        return encoder.encoded.build().toByteString();
+        TransferMessageProto.Builder encoded = TransferMessageProto.newBuilder();
+        if (message instanceof TransferMessage.AskCheckpoint) {
+            encoded.setAskCheckpoint(true);
+        } else if (message instanceof TransferMessage.NewestCheckpoint newest) {
+            NewestCheckpointProto.Builder proto = NewestCheckpointProto.newBuilder();
+            newest.certificate().ifPresent(known -> proto.setCertificate(MessageCodec.encode(known)));
+            encoded.setNewestCheckpoint(proto);
+        } else if (message instanceof TransferMessage.AskManifest ask) {
+            encoded.setAskManifest(ask.sequence());
+        } else if (message instanceof TransferMessage.FoundManifest found) {
+            ManifestProto.Builder manifest = ManifestProto.newBuilder()
+                    .setSummary(found.manifest().summary())
+                    .setPages(found.manifest().pages());
+            found.manifest().digests().forEach(chunk -> manifest.addDigests(chunk.bytes()));
+            encoded.setFoundManifest(FoundManifestProto.newBuilder()
+                    .setSequence(found.sequence())
+                    .setManifest(manifest));
+        } else if (message instanceof TransferMessage.AskChunk ask) {
+            encoded.setAskChunk(
+                    AskChunkProto.newBuilder().setSequence(ask.sequence()).setIndex(ask.index()));
+        } else if (message instanceof TransferMessage.FoundChunk found) {
+            encoded.setFoundChunk(FoundChunkProto.newBuilder()
+                    .setSequence(found.sequence())
+                    .setIndex(found.index())
+                    .setChunk(found.bytes()));
+        } else if (message instanceof TransferMessage.AskFile ask) {
+            encoded.setAskFile(ask.root().bytes());
+        } else if (message instanceof TransferMessage.FoundFile found) {
+            encoded.setFoundFile(
+                    FoundFileProto.newBuilder().setRoot(found.root().bytes()).setFile(found.bytes()));
+        } else if (message instanceof TransferMessage.AskLinks ask) {
+            encoded.setAskLinks(ask.known());
+        } else if (message instanceof TransferMessage.FoundLinks found) {
+            encoded.setFoundLinks(found.page());
+        } else if (message instanceof TransferMessage.Gone gone) {
+            encoded.setGone(gone.sequence());
+        } else {
+            throw new IllegalArgumentException("unknown message: " + message);
+        }
+        return encoded.build().toByteString();
     }
 
     public static Optional<TransferMessage> decode(ByteString bytes) {
@@ -75,77 +112,5 @@ public final class TransferCodec {
                 manifest.getSummary(),
                 manifest.getPages(),
                 manifest.getDigestsList().stream().map(Digest::new).toList());
-    }
-
-    private static final class Encoder implements TransferMessage.Visitor {
-        private final TransferMessageProto.Builder encoded = TransferMessageProto.newBuilder();
-
-        @Override
-        public void askCheckpoint(TransferMessage.AskCheckpoint message) {
-            encoded.setAskCheckpoint(true);
-        }
-
-        @Override
-        public void newestCheckpoint(TransferMessage.NewestCheckpoint message) {
-            NewestCheckpointProto.Builder newest = NewestCheckpointProto.newBuilder();
-            message.certificate().ifPresent(known -> newest.setCertificate(MessageCodec.encode(known)));
-            encoded.setNewestCheckpoint(newest);
-        }
-
-        @Override
-        public void askManifest(TransferMessage.AskManifest message) {
-            encoded.setAskManifest(message.sequence());
-        }
-
-        @Override
-        public void foundManifest(TransferMessage.FoundManifest message) {
-            ManifestProto.Builder manifest = ManifestProto.newBuilder()
-                    .setSummary(message.manifest().summary())
-                    .setPages(message.manifest().pages());
-            message.manifest().digests().forEach(chunk -> manifest.addDigests(chunk.bytes()));
-            encoded.setFoundManifest(FoundManifestProto.newBuilder()
-                    .setSequence(message.sequence())
-                    .setManifest(manifest));
-        }
-
-        @Override
-        public void askChunk(TransferMessage.AskChunk message) {
-            encoded.setAskChunk(
-                    AskChunkProto.newBuilder().setSequence(message.sequence()).setIndex(message.index()));
-        }
-
-        @Override
-        public void foundChunk(TransferMessage.FoundChunk message) {
-            encoded.setFoundChunk(FoundChunkProto.newBuilder()
-                    .setSequence(message.sequence())
-                    .setIndex(message.index())
-                    .setChunk(message.bytes()));
-        }
-
-        @Override
-        public void askFile(TransferMessage.AskFile message) {
-            encoded.setAskFile(message.root().bytes());
-        }
-
-        @Override
-        public void foundFile(TransferMessage.FoundFile message) {
-            encoded.setFoundFile(
-                    FoundFileProto.newBuilder().setRoot(message.root().bytes()).setFile(message.bytes()));
-        }
-
-        @Override
-        public void askLinks(TransferMessage.AskLinks message) {
-            encoded.setAskLinks(message.known());
-        }
-
-        @Override
-        public void foundLinks(TransferMessage.FoundLinks message) {
-            encoded.setFoundLinks(message.page());
-        }
-
-        @Override
-        public void gone(TransferMessage.Gone message) {
-            encoded.setGone(message.sequence());
-        }
     }
 }

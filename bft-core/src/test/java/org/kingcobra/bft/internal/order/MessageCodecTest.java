@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.order;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +25,7 @@ import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Message.SignedStopData;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
@@ -68,6 +72,8 @@ class MessageCodecTest {
                         TestReplica.certificate(SignedKind.WRITE, 0, 1, ONE)),
                 new LogRecord.Stopped(TestReplica.stop(1, 2).vote()),
                 new LogRecord.Led(new Slot(0, 1, 0)),
+                new LogRecord.Entered(new Slot(0, 1, 0)),
+                new LogRecord.Executed(1, Digest.ZERO, ONE.digest()),
                 new LogRecord.Decided(DECISION, ONE),
                 new LogRecord.Decided(DECISION, Optional.empty()));
     }
@@ -76,6 +82,44 @@ class MessageCodecTest {
     @MethodSource("messages")
     void everyMessageComesBackAsItWas(Message message) {
         assertEquals(Optional.of(message), MessageCodec.decode(MessageCodec.encode(message)));
+    }
+
+    /** The handlers and encoders are chains of {@code instanceof}, which the compiler does not check for missing cases. */
+    @Test
+    void theSamplesCoverEveryKindOfMessageAndLogRecord() {
+        assertEquals(
+                Set.of(Message.class.getPermittedSubclasses()),
+                messages().map(Object::getClass).collect(Collectors.toSet()));
+        assertEquals(
+                Set.of(LogRecord.class.getPermittedSubclasses()),
+                records().map(Object::getClass).collect(Collectors.toSet()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("messages")
+    void everyMessageHasAHandler(Message message) {
+        assertDoesNotThrow(() -> TestReplica.of(1).hear(2, message));
+    }
+
+    @Test
+    void everyEventHasAHandler() {
+        List<Event> events = List.of(
+                new Event.Received(0, new Message.Decided(TestReplica.certificate(SignedKind.ACCEPT, 0, 1, ONE), ONE)),
+                new Event.Executed(1, Optional.empty(), List.of()),
+                new Event.Restored(TestReplica.checkpoint(4, ONE.digest()), Roster.genesis(4), Optional.empty()),
+                new Event.Deferred(8),
+                new Event.Reached(12, ONE.digest()),
+                new Event.UpToDate(),
+                new Event.Unlinked(2),
+                new Event.Linked(2),
+                new Event.HandOver(),
+                new Event.Settled(),
+                new Event.Tick());
+        assertEquals(
+                Set.of(Event.class.getPermittedSubclasses()),
+                events.stream().map(Object::getClass).collect(Collectors.toSet()));
+        OrderingReplica replica = TestReplica.of(1).replica;
+        events.forEach(event -> assertDoesNotThrow(() -> replica.step(event, 1), event::toString));
     }
 
     @ParameterizedTest

@@ -82,39 +82,25 @@ class StateTransferProperties {
     }
 
     private void perform(int replicaId, List<TransferEffect> effects) {
-        effects.forEach(effect -> effect.visit(new TransferEffect.Visitor() {
-            @Override
-            public void warn(TransferEffect.Warn effect) {
-                throw new AssertionError(effect.what());
-            }
-
-            @Override
-            public void send(TransferEffect.Send effect) {
-                TransferMessage message = replicaId == liar ? falsified(effect.message()) : effect.message();
-                onTheirWay.add(new Letter(replicaId, effect.to(), message));
-            }
-
-            @Override
-            public void show(TransferEffect.Show effect) {
-                assertTrue(effect.checkpoint().sequence() >= OLD.sequence());
-            }
-
-            @Override
-            public void install(TransferEffect.Install effect) {
-                installed.add(effect);
-            }
-
-            @Override
-            public void nothingNewer(TransferEffect.NothingNewer effect) {
+        for (TransferEffect effect : effects) {
+            if (effect instanceof TransferEffect.Warn warn) {
+                throw new AssertionError(warn.what());
+            } else if (effect instanceof TransferEffect.Send send) {
+                TransferMessage message = replicaId == liar ? falsified(send.message()) : send.message();
+                onTheirWay.add(new Letter(replicaId, send.to(), message));
+            } else if (effect instanceof TransferEffect.Show show) {
+                assertTrue(show.checkpoint().sequence() >= OLD.sequence());
+            } else if (effect instanceof TransferEffect.Install install) {
+                installed.add(install);
+            } else if (effect instanceof TransferEffect.NothingNewer) {
                 throw new AssertionError("there is a checkpoint");
+            } else if (effect instanceof TransferEffect.Suspect suspect) {
+                assertEquals(liar, suspect.donor(), suspect.why());
+                assertTrue(suspect.why().contains("gave"));
+            } else {
+                throw new IllegalArgumentException("unknown effect: " + effect);
             }
-
-            @Override
-            public void suspect(TransferEffect.Suspect effect) {
-                assertEquals(liar, effect.donor(), effect.why());
-                assertTrue(effect.why().contains("gave"));
-            }
-        }));
+        }
     }
 
     /** Sometimes. */

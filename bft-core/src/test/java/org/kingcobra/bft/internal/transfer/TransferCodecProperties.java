@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.transfer;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -7,6 +8,8 @@ import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -45,6 +48,32 @@ class TransferCodecProperties {
                 sequences.map(TransferMessage.Gone::new),
                 Combinators.combine(sequences, indices).as(TransferMessage.AskChunk::new),
                 Combinators.combine(sequences, indices, bytes).as(TransferMessage.FoundChunk::new));
+    }
+
+    /** The handler and the encoder are chains of {@code instanceof}, which the compiler does not check for missing cases. */
+    @Example
+    void everyKindOfMessageHasAnEncodingAndAHandler() {
+        ByteString bytes = ByteString.copyFromUtf8("bytes");
+        List<TransferMessage> samples = List.of(
+                new TransferMessage.AskCheckpoint(),
+                new TransferMessage.NewestCheckpoint(Optional.of(STATE.checkpoint())),
+                new TransferMessage.AskManifest(8),
+                new TransferMessage.FoundManifest(8, STATE.manifest()),
+                new TransferMessage.AskChunk(8, 1),
+                new TransferMessage.FoundChunk(8, 1, bytes),
+                new TransferMessage.Gone(8),
+                new TransferMessage.AskFile(Digest.of(bytes)),
+                new TransferMessage.FoundFile(Digest.of(bytes), bytes),
+                new TransferMessage.AskLinks(1),
+                new TransferMessage.FoundLinks(bytes));
+        assertEquals(
+                Set.of(TransferMessage.class.getPermittedSubclasses()),
+                samples.stream().map(Object::getClass).collect(Collectors.toSet()));
+        StateTransfer transfer = new StateTransfer(Snapshots.MEMBERSHIP, 3, Snapshots.SETTINGS);
+        for (TransferMessage sample : samples) {
+            assertEquals(Optional.of(sample), TransferCodec.decode(TransferCodec.encode(sample)));
+            assertDoesNotThrow(() -> transfer.received(0, sample, 1), sample::toString);
+        }
     }
 
     @Property(tries = 300)

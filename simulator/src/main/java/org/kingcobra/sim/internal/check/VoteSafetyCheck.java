@@ -210,7 +210,7 @@ final class VoteSafetyCheck implements Check {
         int replicaId = event.replicaId();
         Incarnation incarnation = event.incarnation();
         LogContents contents = new LogContents(replicaId);
-        incarnation.records().forEach(entry -> entry.match(contents));
+        incarnation.records().forEach(contents::add);
         long stable =
                 incarnation.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
         long membership = incarnation.roster().membership();
@@ -243,7 +243,7 @@ final class VoteSafetyCheck implements Check {
             standing.host()
                     .ifPresent(host -> context.view().log(standing.replicaId()).ifPresent(log -> {
                         LogContents contents = new LogContents(standing.replicaId());
-                        log.records().forEach(entry -> entry.match(contents));
+                        log.records().forEach(contents::add);
                         expectLogged(
                                 event.atMicros(),
                                 contents,
@@ -266,7 +266,7 @@ final class VoteSafetyCheck implements Check {
     }
 
     /** The records that a replica finds in its log when it starts. */
-    private static final class LogContents implements LogRecord.Cases<Boolean> {
+    private static final class LogContents {
         private final int replicaId;
         private final Map<Ballot, Vote> votes = new LinkedHashMap<>();
         private final Map<Term, Long> led = new HashMap<>();
@@ -286,49 +286,27 @@ final class VoteSafetyCheck implements Check {
             return isCounted(ballot.kind()) && ballot.slot().sequence() > afterSequence && !votes.containsKey(ballot);
         }
 
-        private boolean keep(Vote vote) {
+        private void keep(Vote vote) {
             votes.put(ballot(vote), vote);
-            return true;
         }
 
-        @Override
-        public Boolean wrote(LogRecord.Wrote entry) {
-            return keep(entry.write());
-        }
-
-        @Override
-        public Boolean accepted(LogRecord.Accepted entry) {
-            return keep(entry.accept());
-        }
-
-        @Override
-        public Boolean stopped(LogRecord.Stopped entry) {
-            stopped.merge(entry.stop().slot().membership(), entry.stop().slot().regency(), Math::max);
-            return keep(entry.stop());
-        }
-
-        @Override
-        public Boolean led(LogRecord.Led entry) {
-            led.merge(
-                    new Term(replicaId, entry.regency().membership()),
-                    entry.regency().regency(),
-                    Math::max);
-            return true;
-        }
-
-        @Override
-        public Boolean entered(LogRecord.Entered entry) {
-            return true;
-        }
-
-        @Override
-        public Boolean executed(LogRecord.Executed entry) {
-            return true; // It binds the replica to nothing.
-        }
-
-        @Override
-        public Boolean decided(LogRecord.Decided entry) {
-            return decided.add(entry.decision().sequence());
+        void add(LogRecord entry) {
+            if (entry instanceof LogRecord.Wrote wrote) {
+                keep(wrote.write());
+            } else if (entry instanceof LogRecord.Accepted accepted) {
+                keep(accepted.accept());
+            } else if (entry instanceof LogRecord.Stopped stop) {
+                stopped.merge(
+                        stop.stop().slot().membership(), stop.stop().slot().regency(), Math::max);
+                keep(stop.stop());
+            } else if (entry instanceof LogRecord.Led lead) {
+                led.merge(
+                        new Term(replicaId, lead.regency().membership()),
+                        lead.regency().regency(),
+                        Math::max);
+            } else if (entry instanceof LogRecord.Decided decision) {
+                decided.add(decision.decision().sequence());
+            }
         }
 
         /** The last of the decisions that follow on the checkpoint without a gap. */

@@ -20,7 +20,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
  * A hash of eight bytes over a message's type and contents, equal on every JVM. It is cheap enough for each message,
  * and gives no protection against deliberate collisions.
  */
-final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
+final class Fingerprint {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private Optional<SimMessage> latest = Optional.empty();
@@ -38,9 +38,9 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     private void read(SimMessage message) {
         mixed = 0;
         if (message instanceof SimMessage.Ordering ordering) {
-            ordering.message().visit(this);
+            read(ordering.message());
         } else if (message instanceof SimMessage.Transfer transfer) {
-            transfer.message().visit(this);
+            read(transfer.message());
         } else if (message instanceof SimMessage.Request request) {
             mix(1).mix(request.bytes());
         } else if (message instanceof SimMessage.Answer answer) {
@@ -124,144 +124,75 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
         reply.getPathList().forEach(this::mix);
     }
 
-    @Override
-    public void propose(Message.Propose message) {
-        mix(5).mix(message.vote()).mix(message.batch());
+    private void read(Message message) {
+        if (message instanceof Message.Propose propose) {
+            mix(5).mix(propose.vote()).mix(propose.batch());
+        } else if (message instanceof Message.ProposeDigests propose) {
+            mix(-5).mix(propose.vote());
+            propose.envelopes().forEach(this::mix);
+        } else if (message instanceof Message.VoteMessage vote) {
+            mix(6).mix(vote.vote());
+        } else if (message instanceof Message.Stop stop) {
+            mix(7).mix(stop.vote());
+        } else if (message instanceof Message.StopData stopData) {
+            mix(8).mix(stopData.data());
+        } else if (message instanceof Message.Sync sync) {
+            mix(9).mix(sync.vote());
+            sync.proofs().forEach(this::mix);
+        } else if (message instanceof Message.Checkpoint checkpoint) {
+            mix(10).mix(checkpoint.vote());
+        } else if (message instanceof Message.Ping ping) {
+            mix(50).mix(ping.executed());
+        } else if (message instanceof Message.Pong) {
+            mix(51);
+        } else if (message instanceof Message.Suspect suspect) {
+            mix(52).mix(suspect.membership()).mix(suspect.regency());
+        } else if (message instanceof Message.Status status) {
+            mix(11).mix(status.membership()).mix(status.regency()).mix(status.synced() ? 1 : 0);
+            mix(status.stopped()).mix(status.executed()).mix(status.stable() + (status.deferred() << Integer.SIZE));
+        } else if (message instanceof Message.Forward forward) {
+            mix(12).mix(forward.envelope());
+        } else if (message instanceof Message.FetchBatch fetch) {
+            mix(13).mix(fetch.sequence()).mix(fetch.digest());
+        } else if (message instanceof Message.FoundBatch found) {
+            mix(14).mix(found.sequence()).mix(found.batch());
+        } else if (message instanceof Message.Decided decided) {
+            mix(15).mix(decided.certificate()).mix(decided.batch());
+        } else if (message instanceof Message.StableCheckpoint stable) {
+            mix(16).mix(stable.certificate());
+        } else {
+            throw new IllegalArgumentException("unknown message: " + message);
+        }
     }
 
-    @Override
-    public void proposeDigests(Message.ProposeDigests message) {
-        mix(-5).mix(message.vote());
-        message.envelopes().forEach(this::mix);
-    }
-
-    @Override
-    public void vote(Message.VoteMessage message) {
-        mix(6).mix(message.vote());
-    }
-
-    @Override
-    public void stop(Message.Stop message) {
-        mix(7).mix(message.vote());
-    }
-
-    @Override
-    public void stopData(Message.StopData message) {
-        mix(8).mix(message.data());
-    }
-
-    @Override
-    public void sync(Message.Sync message) {
-        mix(9).mix(message.vote());
-        message.proofs().forEach(this::mix);
-    }
-
-    @Override
-    public void checkpoint(Message.Checkpoint message) {
-        mix(10).mix(message.vote());
-    }
-
-    @Override
-    public void ping(Message.Ping message) {
-        mix(50).mix(message.executed());
-    }
-
-    @Override
-    public void pong(Message.Pong message) {
-        mix(51);
-    }
-
-    @Override
-    public void suspect(Message.Suspect message) {
-        mix(52).mix(message.membership()).mix(message.regency());
-    }
-
-    @Override
-    public void status(Message.Status message) {
-        mix(11).mix(message.membership()).mix(message.regency()).mix(message.synced() ? 1 : 0);
-        mix(message.stopped()).mix(message.executed()).mix(message.stable() + (message.deferred() << Integer.SIZE));
-    }
-
-    @Override
-    public void forward(Message.Forward message) {
-        mix(12).mix(message.envelope());
-    }
-
-    @Override
-    public void fetchBatch(Message.FetchBatch message) {
-        mix(13).mix(message.sequence()).mix(message.digest());
-    }
-
-    @Override
-    public void foundBatch(Message.FoundBatch message) {
-        mix(14).mix(message.sequence()).mix(message.batch());
-    }
-
-    @Override
-    public void decided(Message.Decided message) {
-        mix(15).mix(message.certificate()).mix(message.batch());
-    }
-
-    @Override
-    public void stableCheckpoint(Message.StableCheckpoint message) {
-        mix(16).mix(message.certificate());
-    }
-
-    @Override
-    public void askCheckpoint(TransferMessage.AskCheckpoint message) {
-        mix(17);
-    }
-
-    @Override
-    public void newestCheckpoint(TransferMessage.NewestCheckpoint message) {
-        mix(18);
-        message.certificate().ifPresent(this::mix);
-    }
-
-    @Override
-    public void askManifest(TransferMessage.AskManifest message) {
-        mix(19).mix(message.sequence());
-    }
-
-    @Override
-    public void foundManifest(TransferMessage.FoundManifest message) {
-        Manifest manifest = message.manifest();
-        mix(20).mix(message.sequence()).mix(manifest.summary()).mix(manifest.pages());
-        manifest.digests().forEach(this::mix);
-    }
-
-    @Override
-    public void askChunk(TransferMessage.AskChunk message) {
-        mix(21).mix(message.sequence()).mix(message.index());
-    }
-
-    @Override
-    public void foundChunk(TransferMessage.FoundChunk message) {
-        mix(22).mix(message.sequence()).mix(message.index()).mix(message.bytes());
-    }
-
-    @Override
-    public void askFile(TransferMessage.AskFile message) {
-        mix(40).mix(message.root());
-    }
-
-    @Override
-    public void foundFile(TransferMessage.FoundFile message) {
-        mix(41).mix(message.root()).mix(message.bytes());
-    }
-
-    @Override
-    public void askLinks(TransferMessage.AskLinks message) {
-        mix(71).mix(message.known());
-    }
-
-    @Override
-    public void foundLinks(TransferMessage.FoundLinks message) {
-        mix(72).mix(message.page());
-    }
-
-    @Override
-    public void gone(TransferMessage.Gone message) {
-        mix(23).mix(message.sequence());
+    private void read(TransferMessage message) {
+        if (message instanceof TransferMessage.AskCheckpoint) {
+            mix(17);
+        } else if (message instanceof TransferMessage.NewestCheckpoint newest) {
+            mix(18);
+            newest.certificate().ifPresent(this::mix);
+        } else if (message instanceof TransferMessage.AskManifest ask) {
+            mix(19).mix(ask.sequence());
+        } else if (message instanceof TransferMessage.FoundManifest found) {
+            Manifest manifest = found.manifest();
+            mix(20).mix(found.sequence()).mix(manifest.summary()).mix(manifest.pages());
+            manifest.digests().forEach(this::mix);
+        } else if (message instanceof TransferMessage.AskChunk ask) {
+            mix(21).mix(ask.sequence()).mix(ask.index());
+        } else if (message instanceof TransferMessage.FoundChunk found) {
+            mix(22).mix(found.sequence()).mix(found.index()).mix(found.bytes());
+        } else if (message instanceof TransferMessage.AskFile ask) {
+            mix(40).mix(ask.root());
+        } else if (message instanceof TransferMessage.FoundFile found) {
+            mix(41).mix(found.root()).mix(found.bytes());
+        } else if (message instanceof TransferMessage.AskLinks ask) {
+            mix(71).mix(ask.known());
+        } else if (message instanceof TransferMessage.FoundLinks found) {
+            mix(72).mix(found.page());
+        } else if (message instanceof TransferMessage.Gone gone) {
+            mix(23).mix(gone.sequence());
+        } else {
+            throw new IllegalArgumentException("unknown message: " + message);
+        }
     }
 }

@@ -7,17 +7,14 @@ import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** Maps a sent message to its crash point. Most messages have {@link CrashPoint#AT_ONCE}. */
-final class Occasions implements Message.Visitor {
-    private CrashPoint last = CrashPoint.AT_ONCE;
-
+final class Occasions {
     CrashPoint of(SimMessage message) {
-        last = CrashPoint.AT_ONCE;
         if (message instanceof SimMessage.Ordering ordering) {
-            ordering.message().visit(this);
+            return of(ordering.message());
         } else if (message instanceof SimMessage.Transfer transfer) {
-            last = of(transfer.message());
+            return of(transfer.message());
         }
-        return last;
+        return CrashPoint.AT_ONCE;
     }
 
     private static CrashPoint of(TransferMessage message) {
@@ -26,65 +23,20 @@ final class Occasions implements Message.Visitor {
         return gives ? CrashPoint.GIVES_STATE : CrashPoint.ASKS_FOR_STATE;
     }
 
-    @Override
-    public void propose(Message.Propose message) {
-        last = CrashPoint.PROPOSES;
+    private static CrashPoint of(Message message) {
+        if (message instanceof Message.Propose || message instanceof Message.ProposeDigests) {
+            return CrashPoint.PROPOSES;
+        } else if (message instanceof Message.VoteMessage vote) {
+            return vote.vote().kind() == SignedKind.ACCEPT ? CrashPoint.ACCEPTS : CrashPoint.WRITES;
+        } else if (message instanceof Message.Stop) {
+            return CrashPoint.STOPS;
+        } else if (message instanceof Message.StopData) {
+            return CrashPoint.REPORTS;
+        } else if (message instanceof Message.Sync) {
+            return CrashPoint.SYNCS;
+        } else if (message instanceof Message.Checkpoint) {
+            return CrashPoint.SIGNS_CHECKPOINT;
+        }
+        return CrashPoint.AT_ONCE;
     }
-
-    @Override
-    public void proposeDigests(Message.ProposeDigests message) {
-        last = CrashPoint.PROPOSES;
-    }
-
-    @Override
-    public void vote(Message.VoteMessage message) {
-        last = message.vote().kind() == SignedKind.ACCEPT ? CrashPoint.ACCEPTS : CrashPoint.WRITES;
-    }
-
-    @Override
-    public void stop(Message.Stop message) {
-        last = CrashPoint.STOPS;
-    }
-
-    @Override
-    public void stopData(Message.StopData message) {
-        last = CrashPoint.REPORTS;
-    }
-
-    @Override
-    public void sync(Message.Sync message) {
-        last = CrashPoint.SYNCS;
-    }
-
-    @Override
-    public void checkpoint(Message.Checkpoint message) {
-        last = CrashPoint.SIGNS_CHECKPOINT;
-    }
-
-    @Override
-    public void stableCheckpoint(Message.StableCheckpoint message) {}
-
-    @Override
-    public void ping(Message.Ping message) {}
-
-    @Override
-    public void pong(Message.Pong message) {}
-
-    @Override
-    public void suspect(Message.Suspect message) {}
-
-    @Override
-    public void status(Message.Status message) {}
-
-    @Override
-    public void forward(Message.Forward message) {}
-
-    @Override
-    public void fetchBatch(Message.FetchBatch message) {}
-
-    @Override
-    public void foundBatch(Message.FoundBatch message) {}
-
-    @Override
-    public void decided(Message.Decided message) {}
 }
