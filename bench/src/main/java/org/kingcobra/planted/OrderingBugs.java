@@ -176,8 +176,7 @@ final class OrderingBugs {
                 bug(
                         "silent-new-leader-waited-for",
                         "a leader that does not start its regency is never left",
-                        in("Timers", "return timeout.startByMicros();", "return Long.MAX_VALUE;"),
-                        in("Timers", "return state.nowMicros >= timeout.startByMicros();", "return false;")));
+                        in("FailureDetector", "return timeout.startByMicros();", "return NEVER;")));
     }
 
     static List<PlantedBug> reads() {

@@ -11,7 +11,6 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Routing;
-import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.internal.pool.RequestPool.Request;

@@ -9,7 +9,6 @@ import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.model.Digest;
 
 /**

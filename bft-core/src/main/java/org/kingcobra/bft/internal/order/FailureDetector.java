@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 
 /**
  * PING, PONG and SUSPECT: when the group leaves its leader (docs/failover.md). A suspicion binds nobody, so a replica may
@@ -59,7 +58,7 @@ final class FailureDetector {
     private long changingSinceMicros = NEVER;
 
     private long repeatMicros = Long.MIN_VALUE;
-    private boolean isLeaderLate;
+    private boolean wasLeaderLate;
 
     /** Whether a client has turned to this replica since the leader's last sign of life, or the last PING. */
     private boolean isPrompted;
@@ -73,10 +72,10 @@ final class FailureDetector {
 
     /** On a regency that was installed or has started: watch its leader. If the last one was late: double the timeout. */
     void onRegency() {
-        if (isLeaderLate && !state.regencies.isSynced()) {
+        if (wasLeaderLate && !state.regencies.isSynced()) {
             timeout.backOff(state.nowMicros);
         }
-        isLeaderLate = false;
+        wasLeaderLate = false;
         repeatMicros = Long.MIN_VALUE;
         changingSinceMicros = state.regencies.isSynced() ? NEVER : Math.min(changingSinceMicros, state.nowMicros);
         onProgress();
@@ -193,12 +192,13 @@ final class FailureDetector {
     }
 
     /** On a late leader, a closed link to it, unanswered PINGs, or a term that is overdue: suspect it. */
-    void tick(boolean isLate) {
+    void tick() {
+        boolean isLate = isLeaderLate();
         if (isCarrying() && state.nowMicros >= timeout.startByMicros()) {
             state.regencies.forgetCarried();
             term.onRegency();
         }
-        isLeaderLate = isWatching() ? isLate : isLeaderLate;
+        wasLeaderLate = isWatching() ? isLate : wasLeaderLate;
         long sinceMicros = waitingSinceMicros(state.waitingSinceMicros());
         long pingAtMicros = pingAtMicros(sinceMicros);
         if (state.nowMicros >= pingAtMicros) {
@@ -214,10 +214,24 @@ final class FailureDetector {
         }
     }
 
-    /** @param lateAtMicros when the leader timeout ends */
-    long nextWakeMicros(OptionalLong waiting, long lateAtMicros) {
+    /** Whether the leader timeout has expired. */
+    boolean isLeaderLate() {
+        return state.nowMicros >= lateAtMicros(state.waitingSinceMicros());
+    }
+
+    /** The leader timeout runs until the regency has started, and then while this replica waits for something. */
+    private long lateAtMicros(OptionalLong waiting) {
+        if (!isWatching()) {
+            return NEVER;
+        } else if (!state.regencies.isSynced()) {
+            return timeout.startByMicros();
+        }
+        return waiting.isPresent() ? timeout.suspectAtMicros(waiting.getAsLong()) : NEVER;
+    }
+
+    long nextWakeMicros(OptionalLong waiting) {
         long sinceMicros = waitingSinceMicros(waiting);
-        long faultMicros = Math.min(lateAtMicros, hintAtMicros(sinceMicros));
+        long faultMicros = Math.min(lateAtMicros(waiting), hintAtMicros(sinceMicros));
         long turnMicros = isWatching() && isCarrying() ? state.nowMicros : overdueAtMicros(sinceMicros);
         return Math.min(Math.max(repeatMicros, Math.min(faultMicros, turnMicros)), pingAtMicros(sinceMicros));
     }

@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.OptionalLong;
 import org.kingcobra.bft.internal.message.Slot;
-import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 
 /**
  * The current leader's term, by this replica's clock (rule 22). Leaders take turns, so a faulty one has only its share of

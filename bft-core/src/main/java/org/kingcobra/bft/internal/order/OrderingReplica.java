@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -15,7 +16,6 @@ import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
-import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
@@ -28,7 +28,7 @@ public final class OrderingReplica {
     private final OrderState state;
     private final LeaderTimeout timeout;
     private final LeaderTerm term;
-    private final Timers timers;
+
     private final Admitting admitting;
     private final LeaderChange leaderChange;
     private final Checkpoints checkpoints;
@@ -39,6 +39,8 @@ public final class OrderingReplica {
     private final FailureDetector detector;
     private final EarlyMessages early;
     private boolean isAwake;
+    /** Whether this incarnation has the newest state, so that it may ask to rejoin (rule 11). */
+    private boolean mayRejoin;
 
     /** The regency, and whether it had started, when {@link #followRegency} last acted. */
     private Optional<Slot> followed = Optional.empty();
@@ -61,7 +63,6 @@ public final class OrderingReplica {
         retransmission = new Retransmission(state, leaderChange, checkpoints);
         detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
-        timers = new Timers(state, timeout, retransmission, detector, admitting);
     }
 
     /**
@@ -140,7 +141,7 @@ public final class OrderingReplica {
             onRestored(restored);
             voting.advanceAll();
         } else if (event instanceof Event.UpToDate) {
-            timers.mayRejoin();
+            mayRejoin = true;
         } else if (event instanceof Event.Linked linked) {
             detector.onLink(linked.peer(), true);
             retransmission.onLinked(linked.peer());
@@ -156,9 +157,7 @@ public final class OrderingReplica {
             voting.onSettled();
             proposing.proposePending();
         } else if (event instanceof Event.Tick) {
-            timers.tick();
-            voting.advanceAll();
-            proposing.proposePending();
+            onTick();
         } else {
             throw new IllegalArgumentException("unknown event: " + event);
         }
@@ -175,6 +174,28 @@ public final class OrderingReplica {
             early.offer(event.from(), event.message());
         }
         voting.advanceAll();
+    }
+
+    /** Fires the timers that are due (rule 7). A leader also proposes here, in case its inbox is never empty. */
+    private void onTick() {
+        if (detector.isLeaderLate()) {
+            admitting.forgetSpent(); // The leader is not late with an envelope that has nothing left to execute.
+        }
+        detector.tick();
+        admitting.tick();
+        if (state.nowMicros >= retransmission.nextWakeMicros(state.waitingSinceMicros())) {
+            retransmission.onStatusTimer();
+            askToRejoin();
+        }
+        voting.advanceAll();
+        proposing.proposePending();
+    }
+
+    /** On the status timer, if this incarnation is up to date and no member: submit REJOIN (rule 11). */
+    private void askToRejoin() {
+        if (!state.isSeated() && mayRejoin && state.mayAskForSeat()) {
+            state.emit(new Effect.Rejoin(state.incarnation()));
+        }
     }
 
     /** On a regency that was installed or has started: do at once what would otherwise wait for the status timer. */
@@ -236,7 +257,10 @@ public final class OrderingReplica {
 
     /** When it wants a {@link Event.Tick}, by its own clock, unless something else happens before. */
     public long nextWakeMicros() {
-        return Math.min(timers.nextWakeMicros(), voting.nextWakeMicros());
+        OptionalLong waiting = state.waitingSinceMicros();
+        return Math.min(
+                Math.min(detector.nextWakeMicros(waiting), retransmission.nextWakeMicros(waiting)),
+                Math.min(admitting.nextWakeMicros(), voting.nextWakeMicros()));
     }
 
     /** Where it stands, for reports. */
@@ -261,7 +285,7 @@ public final class OrderingReplica {
         state.progressed();
         done.nextRoster().ifPresent(state::follow);
         if (state.moveOn()) {
-            timers.mayRejoin(); // It has executed the change, so it knows the roster.
+            mayRejoin = true; // It has executed the change, so it knows the roster.
             timeout.startOver(state.nowMicros);
             stepDownIfLedBefore();
             checkpoints.signWhatIsNotStable();
@@ -270,7 +294,7 @@ public final class OrderingReplica {
 
     /** The state is now that of a checkpoint. Later decisions follow. */
     private void onRestored(Event.Restored done) {
-        timers.mayRejoin();
+        mayRejoin = true;
         Certificate checkpoint = done.checkpoint();
         if (checkpoint.sequence() > state.instances.executed() || state.isDiverged()) {
             state.instances.restore(checkpoint);

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -34,6 +35,7 @@ final class Retransmission {
     private final PeerRateLimit repeatedBytes;
     private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
     private final TreeMap<Integer, Pushed> pushed = new TreeMap<>();
+    private long statusTimerMicros;
     private long executedAtLastStatus;
     /** The executed sequence in the last STATUS that was sent, for whichever reason. */
     private long announced;
@@ -63,10 +65,20 @@ final class Retransmission {
      * has made no progress: fetch it from the certificate's signers.
      */
     void onStatusTimer() {
+        statusTimerMicros = state.nowMicros;
         state.broadcast(status());
         boolean standsStill = state.instances.executed() == executedAtLastStatus;
         executedAtLastStatus = state.instances.executed();
         fetchMissing(standsStill);
+    }
+
+    /** When the status timer fires next. Its period is shorter while this replica has unfinished work. */
+    long nextWakeMicros(OptionalLong waiting) {
+        boolean isBusy = waiting.isPresent()
+                || !state.isSeated()
+                || !state.regencies.isActive()
+                || !state.instances.after(state.instances.executed()).isEmpty();
+        return statusTimerMicros + (isBusy ? state.settings.statusMicros() : state.settings.idleStatusMicros());
     }
 
     /** On the start of a regency: fetch every certified batch that is missing. The old leader may have sent it to some only. */

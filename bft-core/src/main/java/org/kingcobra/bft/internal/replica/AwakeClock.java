@@ -21,11 +21,6 @@ final class AwakeClock {
         stoodStillMicros += Math.max(0, atMicros - expectedMicros);
         lastMicros = atMicros;
         wakeMicros = atMicros;
-        return nowMicros();
-    }
-
-    /** What this clock showed at the last event. */
-    long nowMicros() {
         return lastMicros - stoodStillMicros;
     }
 

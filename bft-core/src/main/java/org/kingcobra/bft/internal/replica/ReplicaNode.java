@@ -1,13 +1,16 @@
 package org.kingcobra.bft.internal.replica;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
@@ -16,11 +19,18 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.Effect;
 import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.replica.Boot.Rosters;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.internal.transfer.StateTransfer;
+import org.kingcobra.bft.internal.transfer.TransferEffect;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
@@ -35,7 +45,17 @@ public final class ReplicaNode {
     private final ReplicaConfig parts;
     private final ReplicaIo around;
     private final OrderingReplica order;
-    private final ExecutionStage stage;
+    private final StateTransfer transfer;
+    private final Reconfiguring reconfiguring;
+    private final Announcing announcing;
+    private final Accusing accusing;
+    private final AnswerLog answers;
+    private final CheckpointStates checkpoints;
+    private final CheckpointSchedule schedule;
+
+    /** Decisions that wait for archive files. */
+    private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
+
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private final Optional<ReplicaLog> log;
     private final WriteBarrier barrier;
@@ -56,6 +76,8 @@ public final class ReplicaNode {
     /** The log's position when this incarnation got its seat; empty while it has none. */
     private OptionalLong seatedAt = OptionalLong.empty();
 
+    private BatchExecutor host;
+    private long nextTransferMicros = Long.MIN_VALUE;
     private boolean isSyncing;
     private boolean hasWarnedOfVotes;
     private long retryMicros;
@@ -70,19 +92,45 @@ public final class ReplicaNode {
         lastLoggedAccept = start.highestAccepted();
         isLaterIncarnation = !start.incarnation().nonce().equals(Digest.ZERO);
         clock = new AwakeClock(parts.order().leaderTimeoutMicros() / 8);
-        stage = new ExecutionStage(parts, around, start, clock, events);
-        order = stage.order();
-        backups = new BackupServer(order, stage.transfer());
+        host = start.host();
+
+        log.map(ReplicaLog::archive).ifPresent(host.archive()::keepIn);
+
+        Replica self = parts.replica();
+        Validation validation = parts.validation().apply(() -> host);
+        order = new OrderingReplica(
+                new Replica(self.membership().knowing(host.configurations()), self.replicaId(), self.identity()),
+                parts.order(),
+                validation,
+                start.incarnation());
+        transfer =
+                new StateTransfer(parts.replica().membership(), parts.replica().replicaId(), parts.transfer());
+        reconfiguring = new Reconfiguring(parts, around, order, transfer);
+        announcing = new Announcing(parts, around, order);
+        accusing = new Accusing(parts, around, order, validation);
+        announcing.read(host);
+        accusing.read(host);
+        answers = new AnswerLog(start.incarnation().records(), host.sequence(), barrier);
+        checkpoints = new CheckpointStates(parts.transfer().chunkBytes());
+        schedule = new CheckpointSchedule(parts.order(), host.pageBytes());
+        start.snapshot().ifPresent(transfer::keep);
+        start.snapshot().ifPresent(this::scheduleAfter);
+        backups = new BackupServer(order, transfer);
         reads = new PendingReads(
                 this::host,
-                () -> stage.transfer().hasArchive() ? order.readMark() : Optional.empty(),
+                () -> transfer.hasArchive() ? order.readMark() : Optional.empty(),
                 parts.order().leaderTimeoutMicros());
     }
 
     /** The first thing that happens to it. */
     public void start(long atMicros) {
         nowMicros = clock.at(atMicros);
-        stage.start();
+        reconfiguring.read(host);
+        reconfiguring.follow();
+        performTransfer(transfer.use(host.archive(), nowMicros));
+        if (!order.takesPart()) {
+            performTransfer(transfer.start(nowMicros));
+        }
         happen(new Event.Tick());
     }
 
@@ -93,7 +141,7 @@ public final class ReplicaNode {
             return Optional.of(Refusal.DISK_FULL);
         }
         if (message instanceof Message.Status status) {
-            stage.reconfiguring().heardOf(from, status.membership(), nowMicros);
+            reconfiguring.heardOf(from, status.membership(), nowMicros);
         }
         happen(new Event.Received(from, message));
         return order.refusal();
@@ -103,7 +151,8 @@ public final class ReplicaNode {
     public void receive(int from, TransferMessage message, long atMicros) {
         nowMicros = clock.at(atMicros);
         if (!barrier.isStuck()) {
-            stage.receive(from, message);
+            reconfiguring.receive(from, message, nowMicros);
+            performTransfer(transfer.received(from, message, nowMicros));
             run();
         }
     }
@@ -111,8 +160,8 @@ public final class ReplicaNode {
     /** A page of the chain of configurations, from anybody. It may be any bytes. */
     public void learn(ByteString links, long atMicros) {
         nowMicros = clock.at(atMicros);
-        stage.reconfiguring().learn(links);
-        stage.reconfiguring().follow();
+        reconfiguring.learn(links);
+        reconfiguring.follow();
     }
 
     /** All configurations that it knows. Its state may not have reached them yet. */
@@ -162,8 +211,8 @@ public final class ReplicaNode {
     public void settle(long atMicros) {
         nowMicros = clock.at(atMicros);
         long executed = -1;
-        while (!barrier.isStuck() && executed < host().sequence()) { // Executing makes room in the window.
-            executed = host().sequence();
+        while (!barrier.isStuck() && executed < host.sequence()) { // Executing makes room in the window.
+            executed = host.sequence();
             happen(new Event.Settled());
         }
         reads.settle(atMicros);
@@ -188,7 +237,8 @@ public final class ReplicaNode {
             retryMicros = nowMicros + DISK_RETRY_MICROS;
             run();
         } else {
-            stage.tick();
+            digestSomePages();
+            performTransfer(transfer.tick(nowMicros));
             happen(new Event.Tick());
         }
         if (!hasWarnedOfVotes && log.filter(ReplicaLog::hasDroppedVotes).isPresent()) {
@@ -213,13 +263,22 @@ public final class ReplicaNode {
     }
 
     private long ownWakeMicros() {
-        long next = reads.isBusy() ? nowMicros : Math.min(order.nextWakeMicros(), stage.nextWakeMicros());
-        return barrier.isStuck() ? retryMicros : next;
+        if (barrier.isStuck()) {
+            return retryMicros;
+        } else if (reads.isBusy()) {
+            return nowMicros;
+        }
+        long next = Longs.min(
+                transfer.nextWakeMicros(),
+                reconfiguring.nextWakeMicros(),
+                announcing.nextWakeMicros(),
+                accusing.nextWakeMicros());
+        return Math.min(order.nextWakeMicros(), checkpoints.isBusy() ? nowMicros : next);
     }
 
     /** Its state, to look at; must not be changed. */
     public BatchExecutor host() {
-        return stage.host();
+        return host;
     }
 
     /** An unordered read. It is answered now, or in a later {@link #settle} (rule 15). */
@@ -238,12 +297,13 @@ public final class ReplicaNode {
     }
 
     public ResourceUsage holdings() {
-        return new ResourceUsage(order.pendingEnvelopes(), order.openSequences(), stage.states());
+        return new ResourceUsage(
+                order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.snapshots());
     }
 
     /** Memory for pages of old checkpoints that have changed since, in bytes. To be asked for now and then: it looks at every page. */
     public long copiedBytes() {
-        return stage.copiedBytes();
+        return checkpoints.copiedBytes(transfer.donatedPages());
     }
 
     /** The newest certificate here that holds a signature of this peer, for the peer's {@link #hasForgotten}. */
@@ -301,17 +361,17 @@ public final class ReplicaNode {
 
     /** Whether it has all archive files that its state names. Until then it executes nothing. */
     public boolean hasArchive() {
-        return stage.transfer().hasArchive();
+        return transfer.hasArchive();
     }
 
     /** Whether it is about to replay its log, which needs no peer. A replay that differs throws {@link UnfitServicesException}. */
     public boolean isReplaying() {
-        return barrier.isStarting() && !barrier.isStuck() && stage.hasUnreplayed();
+        return barrier.isStarting() && !barrier.isStuck() && answers.hasUnreplayed();
     }
 
     /** Whether the group has its services, and has recorded which versions this replica can run. */
     public boolean isAnnounced() {
-        return stage.announcing().isRecorded() && host().hasServices();
+        return announcing.isRecorded() && host.hasServices();
     }
 
     /** The id of the replica that leads now, or is about to, as far as this one knows. */
@@ -338,7 +398,7 @@ public final class ReplicaNode {
 
     @Override
     public String toString() {
-        return order + (stage.transfer().isUnderWay() ? ", taking a state" : "");
+        return order + (transfer.isUnderWay() ? ", taking a state" : "");
     }
 
     private void happen(Event event) {
@@ -351,15 +411,15 @@ public final class ReplicaNode {
             events.addAll(linkChanges.values());
             linkChanges.clear();
         }
-        stage.executeDeferred();
+        executeDeferred();
         for (Event next = events.poll(); next != null; next = events.poll()) {
             happenAll(barrier.offer(order.step(next, nowMicros)));
         }
-        stage.reconfiguring().follow();
-        stage.reconfiguring().endorse(host(), nowMicros);
+        reconfiguring.follow();
+        reconfiguring.endorse(host, nowMicros);
         if (!isReplaying()) {
-            stage.announcing().announce(host(), nowMicros);
-            stage.accusing().submit(host(), hasArchive(), nowMicros);
+            announcing.announce(host, nowMicros);
+            accusing.submit(host, hasArchive(), nowMicros);
         }
         if (!order.takesPart()) {
             seatedAt = OptionalLong.empty();
@@ -383,26 +443,26 @@ public final class ReplicaNode {
     /** An {@link Effect.Append} never gets here, because the write barrier consumes it. */
     private void perform(Effect effect) {
         if (effect instanceof Effect.Send send) {
-            if (stage.reconfiguring().peers().contains(send.to())) { // An old certificate may name a removed seat.
+            if (reconfiguring.peers().contains(send.to())) { // An old certificate may name a removed seat.
                 around.send(send.to(), send.message());
             }
         } else if (effect instanceof Effect.Broadcast broadcast) {
-            stage.broadcast(broadcast.message());
+            broadcast(broadcast.message());
         } else if (effect instanceof Effect.Deliver deliver) {
-            stage.deliver(deliver);
+            deliver(deliver);
         } else if (effect instanceof Effect.Behind behind) {
-            stage.behind(behind.checkpoint());
+            onBehind(behind.checkpoint());
         } else if (effect instanceof Effect.Diverged diverged) {
             onDiverged(diverged.checkpoint());
         } else if (effect instanceof Effect.Rejoin rejoin) {
             around.rejoin(
                     CoreCommands.rejoin(rejoin.nonce().bytes()),
-                    host().firstFreeOperation(parts.replica().identity().id()));
+                    host.firstFreeOperation(parts.replica().identity().id()));
         } else if (effect instanceof Effect.Stable stable) {
-            stage.stable(stable.checkpoint());
+            onStable(stable.checkpoint());
         } else if (effect instanceof Effect.Report report) {
             around.report(report.evidence());
-            stage.accusing().report(report.evidence());
+            accusing.report(report.evidence());
         } else {
             throw new IllegalArgumentException("unexpected effect: " + effect);
         }
@@ -414,6 +474,161 @@ public final class ReplicaNode {
                 .map(note -> "keeps its votes until you delete its file " + note
                         + ". If the service is deterministic, run 'kingcobra audit' on the folders of all replicas")
                 .orElse("has no room to keep its votes: copy its folder now, for 'kingcobra audit'")));
-        stage.need(checkpoint);
+        fetchState(checkpoint);
+    }
+
+    /**
+     * Peers have a later checkpoint. They retain the decisions after a state that this replica is fetching or has just
+     * installed. So it needs no newer state, unless they report one again later.
+     */
+    private void onBehind(Certificate checkpoint) {
+        if (!transfer.isDownloading() && nowMicros >= nextTransferMicros) {
+            fetchState(checkpoint);
+        }
+    }
+
+    /** Fetches the state of this checkpoint, or of a later one. */
+    private void fetchState(Certificate checkpoint) {
+        performTransfer(transfer.need(checkpoint, nowMicros));
+    }
+
+    private void onStable(Certificate checkpoint) {
+        checkpoints.stable(checkpoint).ifPresent(this::keep);
+        around.stable(checkpoint.sequence());
+    }
+
+    private void broadcast(Message message) {
+        for (int to : reconfiguring.peers()) {
+            around.send(to, message);
+        }
+    }
+
+    private void deliver(Effect.Deliver effect) {
+        deferred.add(effect);
+        executeDeferred();
+    }
+
+    private void executeDeferred() {
+        while (!deferred.isEmpty() && transfer.hasArchive()) {
+            execute(deferred.remove());
+        }
+    }
+
+    private void execute(Effect.Deliver effect) {
+        long sequence = effect.decision().sequence();
+        if (sequence != host.sequence() + 1) {
+            return; // the state was replaced since this left the order
+        }
+        DecidedBatch batch = new DecidedBatch(
+                sequence, effect.batch().envelopes(), effect.batch().digests());
+        long before = Rosters.newestId(host);
+        schedule.logged(effect.batch().bytes());
+        Digest previousHead = host.chainHead();
+        Execution execution = around.execute(batch, () -> apply(batch));
+        answers.add(previousHead, execution);
+        around.executed(batch, execution);
+        log.ifPresent(ReplicaLog::writeSlice);
+        onStateChanged();
+        boolean hasOrdered = Rosters.newestId(host) > before;
+        Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(host)) : Optional.empty();
+        events.add(new Event.Executed(sequence, ordered, execution.work()));
+        if (schedule.lastSequence() == sequence) {
+            digestSomePages();
+        } else if (parts.order().mayCheckpointAt(sequence)) {
+            events.add(new Event.Deferred(sequence));
+            transfer.scrub();
+        }
+    }
+
+    /** Services are asked for their state where they also execute. */
+    private Execution apply(DecidedBatch batch) {
+        Execution execution = host.apply(batch);
+        if (schedule.isDue(batch.sequence(), host::changedAt)) {
+            schedule.taken(batch.sequence(), checkpoints.freeze(host));
+        } else if (parts.order().mayCheckpointAt(batch.sequence())) {
+            host.updatePages();
+        }
+        return execution;
+    }
+
+    private void onStateChanged() {
+        reconfiguring.read(host);
+        announcing.read(host);
+        accusing.read(host);
+    }
+
+    private void scheduleAfter(Snapshot state) {
+        schedule.restored(state.sequence(), state.state().pages().size());
+    }
+
+    private void digestSomePages() {
+        checkpoints.digestSome().ifPresent(state -> {
+            around.reached(state.sequence(), state.digest());
+            events.add(new Event.Reached(state.sequence(), state.digest()));
+        });
+    }
+
+    /** If the disk has no room, or a service has failed to give its state, the log is kept until a later checkpoint. */
+    private void keep(Snapshot snapshot) {
+        transfer.keep(snapshot);
+        order.setStateBytes(
+                (long) snapshot.state().pages().size() * parts.transfer().chunkBytes());
+        if (!snapshot.state().pages().isEmpty()) {
+            log.ifPresent(kept -> kept.beginCheckpoint(
+                    CheckpointStates.snapshot(snapshot), parts.sliceBytes(snapshot, schedule.lastBatches())));
+        }
+    }
+
+    // Neither state transfer nor order is in the middle of a step when the other's effects happen.
+    private void performTransfer(List<TransferEffect> effects) {
+        effects.forEach(this::performTransfer);
+    }
+
+    private void performTransfer(TransferEffect effect) {
+        if (effect instanceof TransferEffect.Send send) {
+            if (reconfiguring.peers().contains(send.to())) {
+                around.send(send.to(), send.message());
+            }
+        } else if (effect instanceof TransferEffect.Show show) {
+            broadcast(new Message.StableCheckpoint(show.checkpoint()));
+        } else if (effect instanceof TransferEffect.Install install) {
+            install(install.state());
+        } else if (effect instanceof TransferEffect.Warn warn) {
+            if (warn.isDamage()) {
+                around.damaged(warn.what());
+            } else {
+                around.warn(warn.what());
+            }
+        } else if (effect instanceof TransferEffect.NothingNewer) {
+            events.add(new Event.UpToDate());
+        } else if (effect instanceof TransferEffect.Suspect suspect) {
+            around.suspect(suspect.donor(), suspect.why());
+        } else {
+            throw new IllegalArgumentException("unknown effect: " + effect);
+        }
+    }
+
+    private void install(Snapshot state) {
+        long sequence = state.sequence();
+        if (sequence <= host.sequence() && !(order.isDiverged() && sequence >= order.stableSequence())) {
+            events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
+            return;
+        }
+        BatchExecutor given = CheckpointStates.restored(state, parts.newHost().get(), host);
+        OptionalLong fork = host.fork(given);
+        if (fork.isPresent()) {
+            throw new ForkException(fork.getAsLong(), host.sequence());
+        }
+        host = given;
+        onStateChanged();
+        answers.restored();
+        checkpoints.restored(state);
+        scheduleAfter(state);
+        barrier.takeOver(CheckpointStates.snapshot(state));
+        around.restored(host);
+        nextTransferMicros = nowMicros + 2 * parts.order().statusMicros();
+        events.add(new Event.Restored(state.checkpoint(), Rosters.current(host), Rosters.next(host)));
+
+        performTransfer(transfer.use(host.archive(), nowMicros));
     }
 }

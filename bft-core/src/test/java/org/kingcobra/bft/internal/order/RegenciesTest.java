@@ -25,7 +25,6 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 

@@ -1,0 +1,72 @@
+package org.kingcobra.bft.internal.order;
+
+import java.util.OptionalLong;
+
+/**
+ * How long this replica waits for its leader (rule 7). The timeout doubles after each late leader, and is halved again while
+ * the group makes progress. Source: Castro and Liskov, OSDI 1999, section 4.5.2.
+ */
+final class LeaderTimeout {
+    private static final int DOUBLINGS_MAX = 6;
+
+    /** A timeout that is more than half used is halved only after so many timeouts. */
+    private static final int TIMEOUTS_BEFORE_A_TRY = 8;
+
+    private final OrderSettings settings;
+    private int doublings;
+    /** When the regency began, or the timeout was last halved. */
+    private long sinceMicros;
+
+    /** When the timeout was last doubled or halved. */
+    private long changedMicros;
+
+    LeaderTimeout(OrderSettings settings) {
+        this.settings = settings;
+    }
+
+    /** A regency, a membership or this run begins. */
+    void startOver(long nowMicros) {
+        sinceMicros = nowMicros;
+    }
+
+    void backOff(long nowMicros) {
+        changedMicros = nowMicros;
+        doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+    }
+
+    /** On the end of a term: recover, but try no timeout that the present wait would exceed. */
+    void recoverIfLessWillDo(OptionalLong waitingSinceMicros, long nowMicros) {
+        if (nowMicros - waitingSinceMicros.orElse(nowMicros) < timeoutMicros() / 2) {
+            recover(waitingSinceMicros, nowMicros);
+        }
+    }
+
+    /**
+     * On a stable or deferred checkpoint, if no request has waited since before the regency or the last halving: halve the timeout.
+     * Without that condition a faulty leader could keep it too short for its successors.
+     */
+    void recover(OptionalLong waitingSinceMicros, long nowMicros) {
+        long oldestMicros = waitingSinceMicros.orElse(Long.MAX_VALUE);
+        boolean willLessDo = nowMicros - oldestMicros < timeoutMicros() / 2
+                || nowMicros - changedMicros >= TIMEOUTS_BEFORE_A_TRY * timeoutMicros();
+        if (doublings > 0 && oldestMicros > sinceMicros && willLessDo) {
+            doublings--;
+            changedMicros = nowMicros;
+            sinceMicros = nowMicros;
+        }
+    }
+
+    long timeoutMicros() {
+        return settings.leaderTimeoutMicros() << doublings;
+    }
+
+    /** When the leader is suspected, given since when the oldest envelope waits. */
+    long suspectAtMicros(long waitingSinceMicros) {
+        return Math.max(waitingSinceMicros, sinceMicros) + timeoutMicros();
+    }
+
+    /** When the regency is given up if it has not started. */
+    long startByMicros() {
+        return sinceMicros + timeoutMicros();
+    }
+}
