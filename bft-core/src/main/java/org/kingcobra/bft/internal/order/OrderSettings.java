@@ -2,6 +2,8 @@ package org.kingcobra.bft.internal.order;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.util.function.Consumer;
+
 /**
  * What all replicas of a group agree on beforehand, and how long each waits.
  *
@@ -108,148 +110,52 @@ public record OrderSettings(
 
     /** With another window W and checkpoint interval K. */
     public OrderSettings withWindow(int instances, int interval) {
-        return new OrderSettings(
-                instances,
-                interval,
-                batchEnvelopesMax,
-                batchBytesMax,
-                pendingEnvelopesMax,
-                leaderTimeoutMicros,
-                statusMicros,
-                idleStatusMicros,
-                shortcuts,
-                pingTimeoutMicros,
-                deferralBytesMax,
-                termMicros);
+        return changed(draft -> {
+            draft.window = instances;
+            draft.checkpointInterval = interval;
+        });
     }
 
     public OrderSettings withBatchesUpTo(int envelopes, int bytes) {
-        return new OrderSettings(
-                window,
-                checkpointInterval,
-                envelopes,
-                bytes,
-                pendingEnvelopesMax,
-                leaderTimeoutMicros,
-                statusMicros,
-                idleStatusMicros,
-                shortcuts,
-                pingTimeoutMicros,
-                deferralBytesMax,
-                termMicros);
+        return changed(draft -> {
+            draft.batchEnvelopesMax = envelopes;
+            draft.batchBytesMax = bytes;
+        });
     }
 
     public OrderSettings withPendingEnvelopesMax(int envelopes) {
-        return new OrderSettings(
-                window,
-                checkpointInterval,
-                batchEnvelopesMax,
-                batchBytesMax,
-                envelopes,
-                leaderTimeoutMicros,
-                statusMicros,
-                idleStatusMicros,
-                shortcuts,
-                pingTimeoutMicros,
-                deferralBytesMax,
-                termMicros);
+        return changed(draft -> draft.pendingEnvelopesMax = envelopes);
     }
 
     /** With another leader timeout and other status periods. The ping timeout and the term follow the leader timeout. */
     public OrderSettings withTimersMicros(long leaderTimeout, long status, long idleStatus) {
-        return new OrderSettings(
-                window,
-                checkpointInterval,
-                batchEnvelopesMax,
-                batchBytesMax,
-                pendingEnvelopesMax,
-                leaderTimeout,
-                status,
-                idleStatus,
-                shortcuts,
-                usualPingTimeoutMicros(leaderTimeout),
-                deferralBytesMax,
-                usualTermMicros(leaderTimeout));
+        return changed(draft -> {
+            draft.leaderTimeoutMicros = leaderTimeout;
+            draft.statusMicros = status;
+            draft.idleStatusMicros = idleStatus;
+            draft.pingTimeoutMicros = usualPingTimeoutMicros(leaderTimeout);
+            draft.termMicros = usualTermMicros(leaderTimeout);
+        });
     }
 
     public OrderSettings withPingTimeoutMicros(long micros) {
-        return new OrderSettings(
-                window,
-                checkpointInterval,
-                batchEnvelopesMax,
-                batchBytesMax,
-                pendingEnvelopesMax,
-                leaderTimeoutMicros,
-                statusMicros,
-                idleStatusMicros,
-                shortcuts,
-                micros,
-                deferralBytesMax,
-                termMicros);
+        return changed(draft -> draft.pingTimeoutMicros = micros);
     }
 
     public OrderSettings withTermMicros(long micros) {
-        return new OrderSettings(
-                window,
-                checkpointInterval,
-                batchEnvelopesMax,
-                batchBytesMax,
-                pendingEnvelopesMax,
-                leaderTimeoutMicros,
-                statusMicros,
-                idleStatusMicros,
-                shortcuts,
-                pingTimeoutMicros,
-                deferralBytesMax,
-                micros);
+        return changed(draft -> draft.termMicros = micros);
     }
 
     public OrderSettings with(Shortcuts other) {
-        return new OrderSettings(
-                window,
-                checkpointInterval,
-                batchEnvelopesMax,
-                batchBytesMax,
-                pendingEnvelopesMax,
-                leaderTimeoutMicros,
-                statusMicros,
-                idleStatusMicros,
-                other,
-                pingTimeoutMicros,
-                deferralBytesMax,
-                termMicros);
+        return changed(draft -> draft.shortcuts = other);
     }
 
     public OrderSettings withWindow(int instances) {
-        return new OrderSettings(
-                instances,
-                checkpointInterval,
-                batchEnvelopesMax,
-                batchBytesMax,
-                pendingEnvelopesMax,
-                leaderTimeoutMicros,
-                statusMicros,
-                idleStatusMicros,
-                shortcuts,
-                pingTimeoutMicros,
-                deferralBytesMax,
-                termMicros);
+        return changed(draft -> draft.window = instances);
     }
 
     public OrderSettings withDeferralBytesMax(long bytes) {
-        return new OrderSettings(
-                window,
-                checkpointInterval,
-                batchEnvelopesMax,
-                batchBytesMax,
-                pendingEnvelopesMax,
-                leaderTimeoutMicros,
-                statusMicros,
-                idleStatusMicros,
-                shortcuts,
-                pingTimeoutMicros,
-                bytes,
-                termMicros);
+        return changed(draft -> draft.deferralBytesMax = bytes);
     }
 
     /** Whether the sequence is a multiple of K. A checkpoint there is either taken or deferred. */
@@ -260,5 +166,58 @@ public record OrderSettings(
     /** L: how far votes may go beyond the stable checkpoint while none is deferred, at least K + W (rule 6). */
     long logLength() {
         return 2L * checkpointInterval + window;
+    }
+
+    private OrderSettings changed(Consumer<Draft> change) {
+        Draft draft = new Draft(this);
+        change.accept(draft);
+        return draft.build();
+    }
+
+    /** A mutable copy of the settings, so that each {@code with} method names only what it changes. */
+    private static final class Draft {
+        int window;
+        int checkpointInterval;
+        int batchEnvelopesMax;
+        int batchBytesMax;
+        int pendingEnvelopesMax;
+        long leaderTimeoutMicros;
+        long statusMicros;
+        long idleStatusMicros;
+        Shortcuts shortcuts;
+        long pingTimeoutMicros;
+        long deferralBytesMax;
+        long termMicros;
+
+        Draft(OrderSettings from) {
+            window = from.window;
+            checkpointInterval = from.checkpointInterval;
+            batchEnvelopesMax = from.batchEnvelopesMax;
+            batchBytesMax = from.batchBytesMax;
+            pendingEnvelopesMax = from.pendingEnvelopesMax;
+            leaderTimeoutMicros = from.leaderTimeoutMicros;
+            statusMicros = from.statusMicros;
+            idleStatusMicros = from.idleStatusMicros;
+            shortcuts = from.shortcuts;
+            pingTimeoutMicros = from.pingTimeoutMicros;
+            deferralBytesMax = from.deferralBytesMax;
+            termMicros = from.termMicros;
+        }
+
+        OrderSettings build() {
+            return new OrderSettings(
+                    window,
+                    checkpointInterval,
+                    batchEnvelopesMax,
+                    batchBytesMax,
+                    pendingEnvelopesMax,
+                    leaderTimeoutMicros,
+                    statusMicros,
+                    idleStatusMicros,
+                    shortcuts,
+                    pingTimeoutMicros,
+                    deferralBytesMax,
+                    termMicros);
+        }
     }
 }
