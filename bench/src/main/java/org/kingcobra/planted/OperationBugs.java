@@ -62,7 +62,7 @@ final class OperationBugs {
                         "on a read, a leader takes its next undecided proposal for decided",
                         new Edit(INTERNAL + "replica.ReplicaNode", "reads.add(request, atMicros);", """
                                 if (!barrier.isStuck()) {
-                                    happenAll(barrier.offer(order.beforeRead()));
+                                    performAll(barrier.offer(order.beforeRead()));
                                     run();
                                 }
                                 reads.add(request, atMicros);

@@ -194,7 +194,7 @@ public final class Membership {
         return configuration.replicaIdOf(client) >= 0;
     }
 
-    public boolean isSeat(int replica) {
+    public boolean isVoter(int replica) {
         return knows(id) && configuration.votes(replica);
     }
 
@@ -205,7 +205,7 @@ public final class Membership {
     public boolean isLinkedVoter(int replica) {
         Configuration newest = chain.newest();
         if (newest.number() == configuration.number()) {
-            return isSeat(replica);
+            return isVoter(replica);
         }
         Configuration linked = newest.holder(replica).isPresent()
                 ? newest
@@ -216,7 +216,7 @@ public final class Membership {
     /** Whether the replica has signed this. */
     public boolean verifies(Vote vote) {
         return vote.slot().membership() == id
-                && isSeat(vote.replica())
+                && isVoter(vote.replica())
                 && signatures.verify(
                         configuration.key(vote.replica()).orElseThrow(),
                         signed(vote.kind(), vote.slot(), vote.digest()),
@@ -233,7 +233,7 @@ public final class Membership {
 
     /** Whether every signer that it names has a seat. This bounds its size. */
     public boolean mayHaveMade(Certificate certificate) {
-        return certificate.signatures().keySet().stream().allMatch(this::isSeat);
+        return certificate.signatures().keySet().stream().allMatch(this::isVoter);
     }
 
     /** Whether Q signatures of the certificate are valid. It may hold invalid ones besides . */

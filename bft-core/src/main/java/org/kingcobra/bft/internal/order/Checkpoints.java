@@ -59,7 +59,7 @@ final class Checkpoints {
      * On a new membership: sign the earlier checkpoints that are not stable. The seat's last incarnation may have signed
      * none, and the log ends unless they get a quorum.
      */
-    void signWhatIsNotStable() {
+    void signUnstable() {
         ImmutableSortedMap<Long, Digest> reached = ImmutableSortedMap.copyOfSorted(ownStates);
         reached.forEach((sequence, digest) -> {
             boolean isSigned = Optional.ofNullable(votes.get(sequence))

@@ -131,7 +131,7 @@ final class Instance {
     /** Another membership decides: of votes only this replica's own in that one count, or a later one count, which it
      * may have cast in an earlier run, or before its state was set back.
      */
-    void startOver(long membership) {
+    void reset(long membership) {
         proposal = Optional.empty();
         ownWrite = ownWrite.filter(vote -> vote.slot().membership() >= membership);
         ownAccept = ownAccept.filter(vote -> vote.slot().membership() >= membership);
@@ -144,7 +144,7 @@ final class Instance {
 
     /** A WRITE from before a restart. */
     void recallWrite(Vote write) {
-        startOver(write.slot().membership());
+        reset(write.slot().membership());
         if (!hasWrittenIn(write.slot().regency())) {
             wrote(write);
             writes.add(write);
@@ -153,7 +153,7 @@ final class Instance {
 
     /** An ACCEPT from before a restart, with its lock. */
     void recallAccept(Vote accept, Certificate by) {
-        startOver(accept.slot().membership());
+        reset(accept.slot().membership());
         if (!hasAcceptedIn(accept.slot().regency())) {
             accepted(accept, by);
             accepts.add(accept);

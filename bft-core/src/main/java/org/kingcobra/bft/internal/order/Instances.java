@@ -98,23 +98,23 @@ final class Instances {
     }
 
     private Instance make(long sequence) {
-        int place = place(sequence);
-        if (place == instances.size() || instances.get(place).sequence != sequence) {
-            instances.add(place, new Instance(sequence));
+        int index = indexOf(sequence);
+        if (index == instances.size() || instances.get(index).sequence != sequence) {
+            instances.add(index, new Instance(sequence));
         }
-        return instances.get(place);
+        return instances.get(index);
     }
 
     /** Where the first instance is, or would be, that is not below the sequence. */
-    private int place(long sequence) {
+    private int indexOf(long sequence) {
         if (instances.isEmpty() || sequence <= instances.get(0).sequence) {
             return 0;
         }
-        long place = Math.min(sequence - instances.get(0).sequence, instances.size());
-        while (instances.get((int) place - 1).sequence >= sequence) {
-            place--; // there is a gap
+        long index = Math.min(sequence - instances.get(0).sequence, instances.size());
+        while (instances.get((int) index - 1).sequence >= sequence) {
+            index--; // there is a gap
         }
-        return (int) place;
+        return (int) index;
     }
 
     /** Puts a logged vote or decision back into its instance, after a restart. */
@@ -142,9 +142,9 @@ final class Instances {
     }
 
     Optional<Instance> find(long sequence) {
-        int place = place(sequence);
-        boolean isThere = place < instances.size() && instances.get(place).sequence == sequence;
-        return isThere ? Optional.of(instances.get(place)) : Optional.empty();
+        int index = indexOf(sequence);
+        boolean isThere = index < instances.size() && instances.get(index).sequence == sequence;
+        return isThere ? Optional.of(instances.get(index)) : Optional.empty();
     }
 
     /** How many there are. */
@@ -154,13 +154,13 @@ final class Instances {
 
     /** Those with higher sequences, ascending; not to be added to meanwhile. */
     List<Instance> after(long sequence) {
-        int place = sequence == Long.MAX_VALUE ? instances.size() : place(sequence + 1);
-        return place == instances.size() ? List.of() : instances.subList(place, instances.size());
+        int index = sequence == Long.MAX_VALUE ? instances.size() : indexOf(sequence + 1);
+        return index == instances.size() ? List.of() : instances.subList(index, instances.size());
     }
 
     /** Another membership decides what was not executed yet. */
-    void startOver(long membership) {
-        after(executed).forEach(instance -> instance.startOver(membership));
+    void reset(long membership) {
+        after(executed).forEach(instance -> instance.reset(membership));
     }
 
     /** The log now begins after the checkpoint. */
@@ -169,7 +169,7 @@ final class Instances {
         stable = Optional.of(checkpoint);
         stableSequence = checkpoint.sequence();
         deferred.headSet(stableSequence, true).clear();
-        instances.subList(0, place(checkpoint.sequence() + 1)).clear();
+        instances.subList(0, indexOf(checkpoint.sequence() + 1)).clear();
     }
 
     /** The state is now that of the checkpoint. Later decisions are executed again. */

@@ -101,7 +101,7 @@ final class LeaderChange {
         long regency = state.regencies.askedForBy(state.quorum());
         if (regency > state.regencies.installed() && regency >= state.regencies.stopped()) {
             state.install(regency);
-            timeout.startOver(state.nowMicros);
+            timeout.reset(state.nowMicros);
             sendStopData();
         }
     }
@@ -228,7 +228,7 @@ final class LeaderChange {
         }
         if (regency > regencies.installed()) {
             state.install(regency);
-            timeout.startOver(state.nowMicros);
+            timeout.reset(state.nowMicros);
         }
         SyncChoice choice = SyncChoice.of(bodies);
         regencies.start(sync, choice);

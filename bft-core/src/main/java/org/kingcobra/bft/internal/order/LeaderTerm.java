@@ -89,7 +89,7 @@ final class LeaderTerm {
         }
         if (hasEnded() && !isOver()) {
             overMicros = Math.max(endMicros, waitingSinceMicros.orElse(state.nowMicros));
-            timeout.recoverIfLessWillDo(waitingSinceMicros, state.nowMicros);
+            timeout.recoverIfHalfSuffices(waitingSinceMicros, state.nowMicros);
         }
     }
 

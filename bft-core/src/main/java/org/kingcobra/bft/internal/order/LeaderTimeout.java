@@ -25,7 +25,7 @@ final class LeaderTimeout {
     }
 
     /** A regency, a membership or this run begins. */
-    void startOver(long nowMicros) {
+    void reset(long nowMicros) {
         sinceMicros = nowMicros;
     }
 
@@ -35,7 +35,7 @@ final class LeaderTimeout {
     }
 
     /** On the end of a term: recover, but try no timeout that the present wait would exceed. */
-    void recoverIfLessWillDo(OptionalLong waitingSinceMicros, long nowMicros) {
+    void recoverIfHalfSuffices(OptionalLong waitingSinceMicros, long nowMicros) {
         if (nowMicros - waitingSinceMicros.orElse(nowMicros) < timeoutMicros() / 2) {
             recover(waitingSinceMicros, nowMicros);
         }
@@ -47,9 +47,9 @@ final class LeaderTimeout {
      */
     void recover(OptionalLong waitingSinceMicros, long nowMicros) {
         long oldestMicros = waitingSinceMicros.orElse(Long.MAX_VALUE);
-        boolean willLessDo = nowMicros - oldestMicros < timeoutMicros() / 2
+        boolean mayHalfSuffice = nowMicros - oldestMicros < timeoutMicros() / 2
                 || nowMicros - changedMicros >= TIMEOUTS_BEFORE_A_TRY * timeoutMicros();
-        if (doublings > 0 && oldestMicros > sinceMicros && willLessDo) {
+        if (doublings > 0 && oldestMicros > sinceMicros && mayHalfSuffice) {
             doublings--;
             changedMicros = nowMicros;
             sinceMicros = nowMicros;

@@ -112,7 +112,7 @@ final class OrderState {
     }
 
     /** Whether its key has the seat. The first incarnation under a new key waits until it {@link #isEstablished}. */
-    boolean mayAskForSeat() {
+    boolean mayRejoin() {
         return membership.chain().newest().replicaIdOf(identity.id()) == me
                 && membership.isOf(identity.id())
                 && (!roster.holds(me, Roster.VACANT) || isEstablished());
@@ -144,7 +144,7 @@ final class OrderState {
     }
 
     /** Whether this incarnation is in the current roster or the next one. */
-    boolean isSeated() {
+    boolean isMember() {
         return roster.holds(me, incarnation)
                 || nextRoster.filter(next -> next.holds(me, incarnation)).isPresent();
     }
@@ -233,7 +233,7 @@ final class OrderState {
     }
 
     /** Whether the next membership decides what follows; if so, it is the current one from now on. */
-    boolean moveOn() {
+    boolean enterNextMembership() {
         boolean isOver = nextRoster
                 .filter(next -> next.firstSequence() == instances.executed() + 1)
                 .isPresent();
@@ -253,9 +253,9 @@ final class OrderState {
             membership = membership.of(current);
             configure();
             regencies = regencies.continuedIn(membership);
-            instances.startOver(current.membership());
+            instances.reset(current.membership());
             firstSequences.put(current.firstSequence(), current.membership());
-            pool.startOver();
+            pool.reset();
             accused.clear();
             if (takesPart() || past.hasAny()) {
                 emit(new Effect.Append(
@@ -316,7 +316,7 @@ final class OrderState {
     /** A later regency is the current one from now on; it starts with its SYNC. */
     void install(long regency) {
         regencies.install(regency);
-        pool.startOver();
+        pool.reset();
     }
 
     /**

@@ -193,7 +193,7 @@ public final class OrderingReplica {
 
     /** On the status timer, if this incarnation is up to date and no member: submit REJOIN (rule 11). */
     private void askToRejoin() {
-        if (!state.isSeated() && mayRejoin && state.mayAskForSeat()) {
+        if (!state.isMember() && mayRejoin && state.mayRejoin()) {
             state.emit(new Effect.Rejoin(state.incarnation()));
         }
     }
@@ -245,7 +245,7 @@ public final class OrderingReplica {
     private void wakeUp() {
         isAwake = true;
         state.progressed();
-        timeout.startOver(state.nowMicros);
+        timeout.reset(state.nowMicros);
         stepDownIfLedBefore();
     }
 
@@ -284,11 +284,11 @@ public final class OrderingReplica {
                 .ifPresent(batch -> admitting.onExecuted(done.sequence(), batch, done.work()));
         state.progressed();
         done.nextRoster().ifPresent(state::follow);
-        if (state.moveOn()) {
+        if (state.enterNextMembership()) {
             mayRejoin = true; // It has executed the change, so it knows the roster.
-            timeout.startOver(state.nowMicros);
+            timeout.reset(state.nowMicros);
             stepDownIfLedBefore();
-            checkpoints.signWhatIsNotStable();
+            checkpoints.signUnstable();
         }
     }
 
@@ -300,8 +300,8 @@ public final class OrderingReplica {
             state.instances.restore(checkpoint);
             state.settle(done.roster(), done.nextRoster());
             admitting.forgetSpent();
-            state.pool.startOver(); // what this replica proposed may have found no room
-            timeout.startOver(state.nowMicros);
+            state.pool.reset(); // what this replica proposed may have found no room
+            timeout.reset(state.nowMicros);
             checkpoints.onRestored(checkpoint);
             retransmission.onRestored();
             stepDownIfLedBefore();

@@ -130,7 +130,7 @@ final class Proposing {
         boolean isIntact = vote.digest().equals(batch.digest()) && state.fits(batch);
         if (isFromLeader(vote)
                 && state.require(isIntact, Refusal.MALFORMED)
-                && state.require(hasRoom(vote.slot().sequence(), batch), Refusal.OVER_LIMIT)
+                && state.require(mayBuffer(vote.slot().sequence(), batch), Refusal.OVER_LIMIT)
                 && keep(vote)) {
             state.instances.at(vote.slot().sequence()).hold(batch);
         }
@@ -203,7 +203,7 @@ final class Proposing {
                 && state.requireOpen(sequence);
     }
 
-    private boolean hasRoom(long sequence, Batch batch) {
+    private boolean mayBuffer(long sequence, Batch batch) {
         long last = state.instances.executed() + state.settings.window();
         return sequence <= last || batch.bytes() + bytesAfter(last) <= AHEAD_BYTES_MAX;
     }

@@ -67,15 +67,15 @@ final class Retransmission {
     void onStatusTimer() {
         statusTimerMicros = state.nowMicros;
         state.broadcast(status());
-        boolean standsStill = state.instances.executed() == executedAtLastStatus;
+        boolean isStalled = state.instances.executed() == executedAtLastStatus;
         executedAtLastStatus = state.instances.executed();
-        fetchMissing(standsStill);
+        fetchMissing(isStalled);
     }
 
     /** When the status timer fires next. Its period is shorter while this replica has unfinished work. */
     long nextWakeMicros(OptionalLong waiting) {
         boolean isBusy = waiting.isPresent()
-                || !state.isSeated()
+                || !state.isMember()
                 || !state.regencies.isActive()
                 || !state.instances.after(state.instances.executed()).isEmpty();
         return statusTimerMicros + (isBusy ? state.settings.statusMicros() : state.settings.idleStatusMicros());
@@ -106,10 +106,10 @@ final class Retransmission {
         }
     }
 
-    private void fetchMissing(boolean standsStill) {
+    private void fetchMissing(boolean isStalled) {
         for (Instance instance : state.instances.after(state.instances.executed())) {
             missing(instance)
-                    .filter(certificate -> standsStill || instance.chosen().isPresent())
+                    .filter(certificate -> isStalled || instance.chosen().isPresent())
                     .ifPresent(this::fetchFromSigners);
         }
     }
@@ -199,23 +199,23 @@ final class Retransmission {
             return;
         }
         Message.Status before = latest.put(from, status);
-        boolean standsStill = before == null || status.executed() <= before.executed();
-        if (!standsStill) { // What was sent is arriving, so it is not sent again.
+        boolean isStalled = before == null || status.executed() <= before.executed();
+        if (!isStalled) { // What was sent is arriving, so it is not sent again.
             pushed.computeIfPresent(
                     from, (peer, last) -> new Pushed(last.upTo(), state.nowMicros, last.isPart(), last.share()));
         }
         if (status.membership() == state.membership.id()) {
             repeatLeaderChange(from, status);
-            if (standsStill) {
+            if (isStalled) {
                 repeatVotes(from, status.executed(), this::isLate);
             }
         }
-        boolean isCatchingUp = standsStill || pushedTo(from).isPart() || status.membership() < state.membership.id();
+        boolean isCatchingUp = isStalled || pushedTo(from).isPart() || status.membership() < state.membership.id();
         if (isCatchingUp && status.executed() < state.instances.stableSequence()) {
             serveLaggard(from, status);
             return;
         }
-        if (standsStill || isCheckpointOverdue(status)) {
+        if (isStalled || isCheckpointOverdue(status)) {
             repeatCheckpoints(from, status);
         }
         if (isCatchingUp) {

@@ -255,7 +255,7 @@ public final class RequestPool {
     }
 
     /** On a new regency or state: all envelopes may be proposed again, and the leader may lack them. */
-    public void startOver() {
+    public void reset() {
         releaseUpTo(NEVER);
         forwardedMicros = NEVER;
     }

@@ -51,13 +51,13 @@ public record Boot(
      * @throws GroupStartException if the services do not fit an intact snapshot. Log and snapshot stay as they are
      */
     public static Optional<Boot> from(
-            Storage storage, LogSettings settings, Durability durability, ReplicaConfig parts, Digest nonce) {
+            Storage storage, LogSettings settings, Durability durability, ReplicaConfig config, Digest nonce) {
         ReplicaLog.Unopened found = ReplicaLog.read(storage, settings);
         Optional<String> distrust = reasonForAmnesia(storage, found.recovered(), durability);
         Optional<Restored> restored = found.recovered()
                 .snapshot()
                 .filter(stored -> distrust.isEmpty())
-                .flatMap(stored -> restore(stored, parts));
+                .flatMap(stored -> restore(stored, config));
         if (distrust.isPresent()
                 || !isCovered(
                         found.recovered().cut(),
@@ -66,7 +66,7 @@ public record Boot(
                     storage,
                     settings,
                     durability,
-                    parts,
+                    config,
                     new Amnesia(nonce, distrust.orElse("no quorum has signed its snapshot")));
         }
         List<String> repairs = found.damagedSnapshots().stream()
@@ -75,8 +75,8 @@ public record Boot(
         ReplicaLog.Opened opened = found.open();
         return switch (FirstBoot.start(storage, opened, durability)) {
             case REFUSED -> Optional.empty();
-            case FIRST_INCARNATION -> Optional.of(begin(opened.log(), durability, parts, Digest.ZERO, List.of()));
-            case CONTINUED -> Optional.of(goOn(opened, restored, durability, parts, repairs));
+            case FIRST_INCARNATION -> Optional.of(begin(opened.log(), durability, config, Digest.ZERO, List.of()));
+            case CONTINUED -> Optional.of(advance(opened, restored, durability, config, repairs));
             case AMNESIAC -> throw new IllegalStateException("expected files that were judged to hold all votes");
         };
     }
@@ -90,7 +90,7 @@ public record Boot(
 
     /** Sets the files aside, and begins a new incarnation. The result is empty while the disk has no room for that. */
     public static Optional<Boot> amnesiac(
-            Storage storage, LogSettings settings, Durability durability, ReplicaConfig parts, Amnesia amnesia) {
+            Storage storage, LogSettings settings, Durability durability, ReplicaConfig config, Amnesia amnesia) {
         boolean hasLog = durability != Durability.MEMORY && LogSalvage.hasLog(storage);
         if (hasLog
                 && storage.setAside(amnesia.reason(), new LogSalvage(storage).lastSequence(settings.owner()))
@@ -106,7 +106,7 @@ public record Boot(
         ReplicaLog log = ReplicaLog.open(storage, settings).log();
         boolean isWritten = durability == Durability.MEMORY
                 || log.beginIncarnation(amnesia.nonce().bytes(), durability) == Storage.Outcome.WRITTEN;
-        return isWritten ? Optional.of(begin(log, durability, parts, amnesia.nonce(), repairs)) : Optional.empty();
+        return isWritten ? Optional.of(begin(log, durability, config, amnesia.nonce(), repairs)) : Optional.empty();
     }
 
     /** Why a replica would start from this storage as an amnesiac; empty if it would not. Changes no file. */
@@ -147,10 +147,10 @@ public record Boot(
     }
 
     private static Boot begin(
-            ReplicaLog log, Durability durability, ReplicaConfig parts, Digest nonce, List<String> repairs) {
+            ReplicaLog log, Durability durability, ReplicaConfig config, Digest nonce, List<String> repairs) {
         return new Boot(
                 Incarnation.amnesiac(
-                        parts.replica()
+                        config.replica()
                                 .membership()
                                 .chain()
                                 .numbered(0)
@@ -158,18 +158,18 @@ public record Boot(
                                 .members()
                                 .size(),
                         nonce),
-                parts.newHost().get(),
+                config.newHost().get(),
                 durability == Durability.MEMORY ? Optional.empty() : Optional.of(log),
                 new WriteBarrier(log, durability),
                 Optional.empty(),
                 repairs);
     }
 
-    private static Boot goOn(
+    private static Boot advance(
             ReplicaLog.Opened opened,
             Optional<Restored> restored,
             Durability durability,
-            ReplicaConfig parts,
+            ReplicaConfig config,
             List<String> repairs) {
         Recovered recovered = opened.recovered();
         Digest nonce = recovered
@@ -181,7 +181,7 @@ public record Boot(
         WriteBarrier barrier = new WriteBarrier(opened.log(), durability);
         Optional<Snapshot> snapshot = restored.map(Restored::snapshot);
 
-        BatchExecutor started = restored.map(Restored::host).orElseGet(parts.newHost());
+        BatchExecutor started = restored.map(Restored::host).orElseGet(config.newHost());
         Incarnation incarnation = new Incarnation(
                 nonce,
                 Rosters.current(started),
@@ -197,14 +197,14 @@ public record Boot(
      * The state of a snapshot that is what a quorum has signed. If the services do not fit such a snapshot, every replica's
      * will not. Amnesia would then stop the whole group, so the start is refused instead.
      */
-    private static Optional<Restored> restore(Recovered.Snapshot stored, ReplicaConfig parts) {
+    private static Optional<Restored> restore(Recovered.Snapshot stored, ReplicaConfig config) {
         Certificate checkpoint = stored.checkpoint();
-        int chunkBytes = parts.transfer().chunkBytes();
+        int chunkBytes = config.transfer().chunkBytes();
         List<Page> index = Snapshot.index(stored.state().pages(), chunkBytes);
         if (!Snapshot.manifest(stored.state(), index).digest().equals(checkpoint.digest())) {
             return Optional.empty();
         }
-        BatchExecutor host = parts.newHost().get();
+        BatchExecutor host = config.newHost().get();
         try {
             host.restore(stored.state());
         } catch (MalformedStateException e) {
@@ -214,7 +214,7 @@ public record Boot(
         }
         boolean isProven = host.sequence() == checkpoint.sequence()
                 && checkpoint.isValid(
-                        parts.replica()
+                        config.replica()
                                 .membership()
                                 .knowing(host.configurations())
                                 .numbered(checkpoint.slot().membership()),

@@ -24,12 +24,12 @@ final class Reconfiguring {
     /** The least that a question or an answer counts for, of the page that a peer may have in a status period. */
     private static final int MESSAGE_BYTES_MIN = ConfigurationChain.PAGE_BYTES_MAX / 8;
 
-    private final ReplicaConfig parts;
-    private final ReplicaIo around;
+    private final ReplicaConfig config;
+    private final ReplicaIo io;
     private final OrderingReplica order;
     private final StateTransfer transfer;
     private final Identity identity;
-    private final PeerRateLimit allowance;
+    private final PeerRateLimit rateLimit;
     private ImmutableSortedMap<Integer, Member> peers = ImmutableSortedMap.of();
     private @Nullable Membership followed;
     private long followedStable;
@@ -41,14 +41,14 @@ final class Reconfiguring {
     private long endorseAgainMicros = Long.MAX_VALUE;
     private boolean isRetired;
 
-    Reconfiguring(ReplicaConfig parts, ReplicaIo around, OrderingReplica order, StateTransfer transfer) {
-        this.parts = parts;
-        this.around = around;
+    Reconfiguring(ReplicaConfig config, ReplicaIo io, OrderingReplica order, StateTransfer transfer) {
+        this.config = config;
+        this.io = io;
         this.order = order;
         this.transfer = transfer;
-        this.identity = parts.replica().identity();
-        this.allowance = new PeerRateLimit(
-                ConfigurationChain.PAGE_BYTES_MAX, parts.order().statusMicros());
+        this.identity = config.replica().identity();
+        this.rateLimit = new PeerRateLimit(
+                ConfigurationChain.PAGE_BYTES_MAX, config.order().statusMicros());
     }
 
     private ConfigurationChain chain() {
@@ -61,26 +61,26 @@ final class Reconfiguring {
 
     /** On a message that names a membership, if its configuration is unknown: ask the sender for the links. */
     void heardOf(int peer, long membership, long nowMicros) {
-        if (!order.membership().knows(membership) && allowance.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
+        if (!order.membership().knows(membership) && rateLimit.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
             ask(peer);
         }
     }
 
     private void ask(int peer) {
-        around.send(peer, new TransferMessage.AskLinks(chain().newest().number()));
+        io.send(peer, new TransferMessage.AskLinks(chain().newest().number()));
     }
 
     void receive(int peer, TransferMessage message, long nowMicros) {
         if (message instanceof TransferMessage.NewestCheckpoint newest) {
             newest.certificate().ifPresent(known -> heardOf(peer, known.slot().membership(), nowMicros));
         } else if (message instanceof TransferMessage.AskLinks ask
-                && allowance.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
+                && rateLimit.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
             ByteString page = chain().linksAfter(ask.known());
-            if (!page.isEmpty() && allowance.take(peer, page.size(), nowMicros)) {
-                around.send(peer, new TransferMessage.FoundLinks(page));
+            if (!page.isEmpty() && rateLimit.take(peer, page.size(), nowMicros)) {
+                io.send(peer, new TransferMessage.FoundLinks(page));
             }
         } else if (message instanceof TransferMessage.FoundLinks found
-                && allowance.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
+                && rateLimit.take(peer, MESSAGE_BYTES_MIN, nowMicros)) {
             learn(found.page());
         }
     }
@@ -101,11 +101,11 @@ final class Reconfiguring {
         if (announced != chain().newest().number() || !table.equals(peers)) {
             announced = chain().newest().number();
             peers = table;
-            around.configured(chain(), peers);
+            io.configured(chain(), peers);
         }
         if (!isRetired && chain().lastWith(identity.id()).filter(this::isOver).isPresent()) {
             isRetired = true;
-            around.retired();
+            io.retired();
         }
     }
 
@@ -117,7 +117,7 @@ final class Reconfiguring {
             chain().numbered(newest.number() - 1).ifPresent(before -> table.putAll(before.members()));
         }
         table.putAll(newest.members());
-        table.remove(parts.replica().replicaId());
+        table.remove(config.replica().replicaId());
         return ImmutableSortedMap.copyOfSorted(table);
     }
 
@@ -130,7 +130,7 @@ final class Reconfiguring {
     /** Whether the group no longer needs a replica whose last configuration this is. */
     private boolean isOver(Configuration last) {
         Configuration newest = chain().newest();
-        boolean isReplaced = newest.holder(parts.replica().replicaId()).isPresent();
+        boolean isReplaced = newest.holder(config.replica().replicaId()).isPresent();
         return newest.number() > last.number()
                 && (isReplaced || isEstablished(newest.number()) || newest.number() > last.number() + 1);
     }
@@ -154,10 +154,10 @@ final class Reconfiguring {
             endorseAgainMicros = Long.MAX_VALUE;
         } else if (endorsed != next.get().number() || hasConsented != lacksConsent || nowMicros >= endorseAgainMicros) {
             endorsed = next.get().number();
-            endorseAgainMicros = nowMicros + parts.order().statusMicros();
+            endorseAgainMicros = nowMicros + config.order().statusMicros();
             hasConsented = lacksConsent;
             Digest statement = chain().statement(next.get());
-            around.rejoin(
+            io.rejoin(
                     CoreCommands.endorse(hasConsented ? statement.bytes() : identity.sign(statement)),
                     host.firstFreeOperation(identity.id()));
         }

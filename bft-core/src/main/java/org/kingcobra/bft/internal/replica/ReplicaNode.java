@@ -42,8 +42,8 @@ public final class ReplicaNode {
     /** How often a full disk is tried again. */
     private static final long DISK_RETRY_MICROS = 100_000;
 
-    private final ReplicaConfig parts;
-    private final ReplicaIo around;
+    private final ReplicaConfig config;
+    private final ReplicaIo io;
     private final OrderingReplica order;
     private final StateTransfer transfer;
     private final Reconfiguring reconfiguring;
@@ -64,7 +64,7 @@ public final class ReplicaNode {
     private final BackupServer backups;
     private final boolean isLaterIncarnation;
 
-    /** The highest sequence in its log at the start. */
+    /** The highest sequence in its log at the boot. */
     private final long lastLogged;
 
     /** The same, without the sequences for which it had only cast a WRITE. */
@@ -74,7 +74,7 @@ public final class ReplicaNode {
     private final TreeMap<Integer, Event> linkChanges = new TreeMap<>();
 
     /** The log's position when this incarnation got its seat; empty while it has none. */
-    private OptionalLong seatedAt = OptionalLong.empty();
+    private OptionalLong joinedAt = OptionalLong.empty();
 
     private BatchExecutor host;
     private long nextTransferMicros = Long.MIN_VALUE;
@@ -83,43 +83,43 @@ public final class ReplicaNode {
     private long retryMicros;
     private long nowMicros;
 
-    public ReplicaNode(ReplicaConfig parts, ReplicaIo around, Boot start) {
-        this.parts = parts;
-        this.around = around;
-        log = start.log();
-        barrier = start.barrier();
-        lastLogged = start.highestSequence();
-        lastLoggedAccept = start.highestAccepted();
-        isLaterIncarnation = !start.incarnation().nonce().equals(Digest.ZERO);
-        clock = new AwakeClock(parts.order().leaderTimeoutMicros() / 8);
-        host = start.host();
+    public ReplicaNode(ReplicaConfig config, ReplicaIo io, Boot boot) {
+        this.config = config;
+        this.io = io;
+        log = boot.log();
+        barrier = boot.barrier();
+        lastLogged = boot.highestSequence();
+        lastLoggedAccept = boot.highestAccepted();
+        isLaterIncarnation = !boot.incarnation().nonce().equals(Digest.ZERO);
+        clock = new AwakeClock(config.order().leaderTimeoutMicros() / 8);
+        host = boot.host();
 
         log.map(ReplicaLog::archive).ifPresent(host.archive()::keepIn);
 
-        Replica self = parts.replica();
-        Validation validation = parts.validation().apply(() -> host);
+        Replica self = config.replica();
+        Validation validation = config.validation().apply(() -> host);
         order = new OrderingReplica(
                 new Replica(self.membership().knowing(host.configurations()), self.replicaId(), self.identity()),
-                parts.order(),
+                config.order(),
                 validation,
-                start.incarnation());
-        transfer =
-                new StateTransfer(parts.replica().membership(), parts.replica().replicaId(), parts.transfer());
-        reconfiguring = new Reconfiguring(parts, around, order, transfer);
-        announcing = new Announcing(parts, around, order);
-        accusing = new Accusing(parts, around, order, validation);
+                boot.incarnation());
+        transfer = new StateTransfer(
+                config.replica().membership(), config.replica().replicaId(), config.transfer());
+        reconfiguring = new Reconfiguring(config, io, order, transfer);
+        announcing = new Announcing(config, io, order);
+        accusing = new Accusing(config, io, order, validation);
         announcing.read(host);
         accusing.read(host);
-        answers = new AnswerLog(start.incarnation().records(), host.sequence(), barrier);
-        checkpoints = new CheckpointStates(parts.transfer().chunkBytes());
-        schedule = new CheckpointSchedule(parts.order(), host.pageBytes());
-        start.snapshot().ifPresent(transfer::keep);
-        start.snapshot().ifPresent(this::scheduleAfter);
+        answers = new AnswerLog(boot.incarnation().records(), host.sequence(), barrier);
+        checkpoints = new CheckpointStates(config.transfer().chunkBytes());
+        schedule = new CheckpointSchedule(config.order(), host.pageBytes());
+        boot.snapshot().ifPresent(transfer::keep);
+        boot.snapshot().ifPresent(this::scheduleAfter);
         backups = new BackupServer(order, transfer);
         reads = new PendingReads(
                 this::host,
                 () -> transfer.hasArchive() ? order.readMark() : Optional.empty(),
-                parts.order().leaderTimeoutMicros());
+                config.order().leaderTimeoutMicros());
     }
 
     /** The first thing that happens to it. */
@@ -131,7 +131,7 @@ public final class ReplicaNode {
         if (!order.takesPart()) {
             performTransfer(transfer.start(nowMicros));
         }
-        happen(new Event.Tick());
+        handle(new Event.Tick());
     }
 
     /** A message from an authenticated peer. Returns the reason if it was refused. */
@@ -143,7 +143,7 @@ public final class ReplicaNode {
         if (message instanceof Message.Status status) {
             reconfiguring.heardOf(from, status.membership(), nowMicros);
         }
-        happen(new Event.Received(from, message));
+        handle(new Event.Received(from, message));
         return order.refusal();
     }
 
@@ -198,7 +198,7 @@ public final class ReplicaNode {
     public void handOver(long atMicros) {
         nowMicros = clock.at(atMicros);
         if (!barrier.isStuck()) {
-            happen(new Event.HandOver());
+            handle(new Event.HandOver());
         }
     }
 
@@ -213,7 +213,7 @@ public final class ReplicaNode {
         long executed = -1;
         while (!barrier.isStuck() && executed < host.sequence()) { // Executing makes room in the window.
             executed = host.sequence();
-            happen(new Event.Settled());
+            handle(new Event.Settled());
         }
         reads.settle(atMicros);
     }
@@ -222,7 +222,7 @@ public final class ReplicaNode {
     public void synced(long position, long atMicros) {
         nowMicros = clock.at(atMicros);
         isSyncing = false;
-        happenAll(barrier.synced(position));
+        performAll(barrier.synced(position));
         if (order.pendingEnvelopes() == 0) { // Else each of a request's syncs would wait for a slice.
             log.filter(ReplicaLog::isSliceDue).ifPresent(ReplicaLog::writeSlice);
         }
@@ -233,17 +233,17 @@ public final class ReplicaNode {
     public void tick(long atMicros) {
         nowMicros = clock.at(atMicros);
         if (barrier.isStuck()) {
-            happenAll(barrier.retry());
+            performAll(barrier.retry());
             retryMicros = nowMicros + DISK_RETRY_MICROS;
             run();
         } else {
             digestSomePages();
             performTransfer(transfer.tick(nowMicros));
-            happen(new Event.Tick());
+            handle(new Event.Tick());
         }
         if (!hasWarnedOfVotes && log.filter(ReplicaLog::hasDroppedVotes).isPresent()) {
             hasWarnedOfVotes = true;
-            around.warn(
+            io.warn(
                     "has dropped old votes, because its disk is full or fails. 'kingcobra audit' then reaches less far back: make room");
         }
         syncIf(barrier.wantsSync()); // Also on a full disk: a sync lets old files be deleted.
@@ -331,8 +331,8 @@ public final class ReplicaNode {
                 && order.membership()
                         .isSignedBy(
                                 certificate,
-                                parts.replica().replicaId(),
-                                parts.replica().identity().id());
+                                config.replica().replicaId(),
+                                config.replica().identity().id());
     }
 
     /** Whether this is a later incarnation than the first. */
@@ -351,7 +351,7 @@ public final class ReplicaNode {
 
     /** Whether it would take part again if it crashed now and started from its disk: until then it counts against f, if it did before. */
     public boolean isDurableMember() {
-        return order.takesPart() && !barrier.isStuck() && seatedAt.stream().anyMatch(barrier::isOnDisk) && hasArchive();
+        return order.takesPart() && !barrier.isStuck() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasArchive();
     }
 
     /** Whether a crash now would take nothing back. Under steady load that may never be so. */
@@ -401,7 +401,7 @@ public final class ReplicaNode {
         return order + (transfer.isUnderWay() ? ", taking a state" : "");
     }
 
-    private void happen(Event event) {
+    private void handle(Event event) {
         events.add(event);
         run();
     }
@@ -413,7 +413,7 @@ public final class ReplicaNode {
         }
         executeDeferred();
         for (Event next = events.poll(); next != null; next = events.poll()) {
-            happenAll(barrier.offer(order.step(next, nowMicros)));
+            performAll(barrier.offer(order.step(next, nowMicros)));
         }
         reconfiguring.follow();
         reconfiguring.endorse(host, nowMicros);
@@ -422,9 +422,9 @@ public final class ReplicaNode {
             accusing.submit(host, hasArchive(), nowMicros);
         }
         if (!order.takesPart()) {
-            seatedAt = OptionalLong.empty();
-        } else if (seatedAt.isEmpty()) {
-            seatedAt = barrier.position();
+            joinedAt = OptionalLong.empty();
+        } else if (joinedAt.isEmpty()) {
+            joinedAt = barrier.position();
         }
         syncIf(barrier.needsSync());
     }
@@ -432,11 +432,11 @@ public final class ReplicaNode {
     private void syncIf(boolean isOfUse) {
         if (isOfUse && !isSyncing) {
             isSyncing = true;
-            around.sync(barrier.beginSync());
+            io.sync(barrier.beginSync());
         }
     }
 
-    private void happenAll(List<Effect> released) {
+    private void performAll(List<Effect> released) {
         released.forEach(this::perform);
     }
 
@@ -444,7 +444,7 @@ public final class ReplicaNode {
     private void perform(Effect effect) {
         if (effect instanceof Effect.Send send) {
             if (reconfiguring.peers().contains(send.to())) { // An old certificate may name a removed seat.
-                around.send(send.to(), send.message());
+                io.send(send.to(), send.message());
             }
         } else if (effect instanceof Effect.Broadcast broadcast) {
             broadcast(broadcast.message());
@@ -455,13 +455,13 @@ public final class ReplicaNode {
         } else if (effect instanceof Effect.Diverged diverged) {
             onDiverged(diverged.checkpoint());
         } else if (effect instanceof Effect.Rejoin rejoin) {
-            around.rejoin(
+            io.rejoin(
                     CoreCommands.rejoin(rejoin.nonce().bytes()),
-                    host.firstFreeOperation(parts.replica().identity().id()));
+                    host.firstFreeOperation(config.replica().identity().id()));
         } else if (effect instanceof Effect.Stable stable) {
             onStable(stable.checkpoint());
         } else if (effect instanceof Effect.Report report) {
-            around.report(report.evidence());
+            io.report(report.evidence());
             accusing.report(report.evidence());
         } else {
             throw new IllegalArgumentException("unexpected effect: " + effect);
@@ -469,8 +469,8 @@ public final class ReplicaNode {
     }
 
     private void onDiverged(Certificate checkpoint) {
-        around.diverged(checkpoint.sequence());
-        log.ifPresent(kept -> around.warn(kept.keepVotes(checkpoint.sequence())
+        io.diverged(checkpoint.sequence());
+        log.ifPresent(kept -> io.warn(kept.keepVotes(checkpoint.sequence())
                 .map(note -> "keeps its votes until you delete its file " + note
                         + ". If the service is deterministic, run 'kingcobra audit' on the folders of all replicas")
                 .orElse("has no room to keep its votes: copy its folder now, for 'kingcobra audit'")));
@@ -494,12 +494,12 @@ public final class ReplicaNode {
 
     private void onStable(Certificate checkpoint) {
         checkpoints.stable(checkpoint).ifPresent(this::keep);
-        around.stable(checkpoint.sequence());
+        io.stable(checkpoint.sequence());
     }
 
     private void broadcast(Message message) {
         for (int to : reconfiguring.peers()) {
-            around.send(to, message);
+            io.send(to, message);
         }
     }
 
@@ -524,9 +524,9 @@ public final class ReplicaNode {
         long before = Rosters.newestId(host);
         schedule.logged(effect.batch().bytes());
         Digest previousHead = host.chainHead();
-        Execution execution = around.execute(batch, () -> apply(batch));
+        Execution execution = io.execute(batch, () -> apply(batch));
         answers.add(previousHead, execution);
-        around.executed(batch, execution);
+        io.executed(batch, execution);
         log.ifPresent(ReplicaLog::writeSlice);
         onStateChanged();
         boolean hasOrdered = Rosters.newestId(host) > before;
@@ -534,7 +534,7 @@ public final class ReplicaNode {
         events.add(new Event.Executed(sequence, ordered, execution.work()));
         if (schedule.lastSequence() == sequence) {
             digestSomePages();
-        } else if (parts.order().mayCheckpointAt(sequence)) {
+        } else if (config.order().mayCheckpointAt(sequence)) {
             events.add(new Event.Deferred(sequence));
             transfer.scrub();
         }
@@ -545,7 +545,7 @@ public final class ReplicaNode {
         Execution execution = host.apply(batch);
         if (schedule.isDue(batch.sequence(), host::changedAt)) {
             schedule.taken(batch.sequence(), checkpoints.freeze(host));
-        } else if (parts.order().mayCheckpointAt(batch.sequence())) {
+        } else if (config.order().mayCheckpointAt(batch.sequence())) {
             host.updatePages();
         }
         return execution;
@@ -563,7 +563,7 @@ public final class ReplicaNode {
 
     private void digestSomePages() {
         checkpoints.digestSome().ifPresent(state -> {
-            around.reached(state.sequence(), state.digest());
+            io.reached(state.sequence(), state.digest());
             events.add(new Event.Reached(state.sequence(), state.digest()));
         });
     }
@@ -572,10 +572,10 @@ public final class ReplicaNode {
     private void keep(Snapshot snapshot) {
         transfer.keep(snapshot);
         order.setStateBytes(
-                (long) snapshot.state().pages().size() * parts.transfer().chunkBytes());
+                (long) snapshot.state().pages().size() * config.transfer().chunkBytes());
         if (!snapshot.state().pages().isEmpty()) {
             log.ifPresent(kept -> kept.beginCheckpoint(
-                    CheckpointStates.snapshot(snapshot), parts.sliceBytes(snapshot, schedule.lastBatches())));
+                    CheckpointStates.snapshot(snapshot), config.sliceBytes(snapshot, schedule.lastBatches())));
         }
     }
 
@@ -587,7 +587,7 @@ public final class ReplicaNode {
     private void performTransfer(TransferEffect effect) {
         if (effect instanceof TransferEffect.Send send) {
             if (reconfiguring.peers().contains(send.to())) {
-                around.send(send.to(), send.message());
+                io.send(send.to(), send.message());
             }
         } else if (effect instanceof TransferEffect.Show show) {
             broadcast(new Message.StableCheckpoint(show.checkpoint()));
@@ -595,14 +595,14 @@ public final class ReplicaNode {
             install(install.state());
         } else if (effect instanceof TransferEffect.Warn warn) {
             if (warn.isDamage()) {
-                around.damaged(warn.what());
+                io.damaged(warn.what());
             } else {
-                around.warn(warn.what());
+                io.warn(warn.what());
             }
         } else if (effect instanceof TransferEffect.NothingNewer) {
             events.add(new Event.UpToDate());
         } else if (effect instanceof TransferEffect.Suspect suspect) {
-            around.suspect(suspect.donor(), suspect.why());
+            io.suspect(suspect.donor(), suspect.why());
         } else {
             throw new IllegalArgumentException("unknown effect: " + effect);
         }
@@ -614,7 +614,7 @@ public final class ReplicaNode {
             events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
             return;
         }
-        BatchExecutor given = CheckpointStates.restored(state, parts.newHost().get(), host);
+        BatchExecutor given = CheckpointStates.restored(state, config.newHost().get(), host);
         OptionalLong fork = host.fork(given);
         if (fork.isPresent()) {
             throw new ForkException(fork.getAsLong(), host.sequence());
@@ -625,8 +625,8 @@ public final class ReplicaNode {
         checkpoints.restored(state);
         scheduleAfter(state);
         barrier.takeOver(CheckpointStates.snapshot(state));
-        around.restored(host);
-        nextTransferMicros = nowMicros + 2 * parts.order().statusMicros();
+        io.restored(host);
+        nextTransferMicros = nowMicros + 2 * config.order().statusMicros();
         events.add(new Event.Restored(state.checkpoint(), Rosters.current(host), Rosters.next(host)));
 
         performTransfer(transfer.use(host.archive(), nowMicros));

@@ -86,7 +86,7 @@ final class ArchiveRepair {
                 : peers.values().stream().mapToLong(peer -> peer.askMicros).reduce(warnMicros, Math::min);
     }
 
-    void goOn(long nowMicros) {
+    void advance(long nowMicros) {
         if (reportLost()) { // Only a walk from the top tells whether the state needs that file.
             unchecked.clear();
             unchecked.addAll(archive.topFiles());
@@ -132,7 +132,7 @@ final class ArchiveRepair {
             return;
         }
         scrubMicros = nowMicros + answerMicros;
-        goOn(nowMicros);
+        advance(nowMicros);
         if (unscrubbed.isEmpty()) {
             unscrubbed.addAll(archive.topFiles());
         }

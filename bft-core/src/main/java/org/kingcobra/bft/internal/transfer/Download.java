@@ -74,15 +74,15 @@ final class Download {
      */
     Download(
             Certificate target,
-            CheckpointPoll survey,
+            CheckpointPoll poll,
             TransferSettings settings,
             int doublings,
             Verified verified,
             Consumer<TransferEffect> effects) {
         this.target = target;
-        this.donors = new ArrayList<>(survey.donors(target));
+        this.donors = new ArrayList<>(poll.donors(target));
         this.namedBy = ImmutableSet.copyOf(donors);
-        this.oneCorrect = survey.oneCorrect();
+        this.oneCorrect = poll.oneCorrect();
         this.fanOut = Snapshot.fanOut(settings.chunkBytes());
         this.inFlightMax = settings.chunksInFlight();
         this.usualMicros = settings.answerMicros();
@@ -104,7 +104,7 @@ final class Download {
     }
 
     /** Otherwise all that announced it may be faulty. */
-    boolean isNamedByACorrectOne() {
+    boolean isAnnouncedByCorrectDonor() {
         return namedBy.size() >= oneCorrect;
     }
 
@@ -114,7 +114,7 @@ final class Download {
 
     /** If all remaining donors may be faulty, the others have a newer state. Then nobody gets extra time. */
     private long timeoutMicros() {
-        return isNamedByACorrectOne() && !isACorrectOneLeft() ? usualMicros : timeoutMicros;
+        return isAnnouncedByCorrectDonor() && !isACorrectOneLeft() ? usualMicros : timeoutMicros;
     }
 
     /** Whether nobody is left, or willing, to go on with. */
@@ -162,7 +162,7 @@ final class Download {
     }
 
     /** Asks for what is missing, and again for what was not answered in time. */
-    void goOn(long nowMicros) {
+    void advance(long nowMicros) {
         giveUp(asked -> asked.getValue() + timeoutMicros() <= nowMicros).forEach(this::wasLate);
         if (manifest.isEmpty() && inFlight.isEmpty()) {
             nextDonor().ifPresent(donor -> ask(MANIFEST, donor, nowMicros));

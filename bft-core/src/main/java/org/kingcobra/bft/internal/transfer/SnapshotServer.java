@@ -31,7 +31,7 @@ final class SnapshotServer {
 
     private final long timeoutMicros;
     private final int leastBytes;
-    private final PeerRateLimit allowance;
+    private final PeerRateLimit rateLimit;
     private final Consumer<TransferEffect> effects;
     private final TreeMap<Long, Snapshot> kept = new TreeMap<>();
     /** By peer, what it has asked for last. */
@@ -41,7 +41,7 @@ final class SnapshotServer {
     SnapshotServer(TransferSettings settings, Consumer<TransferEffect> effects) {
         this.timeoutMicros = TransferSettings.ASKED_PERIODS * settings.answerMicros();
         this.leastBytes = Math.max(1, settings.chunkBytes() / SMALL_ANSWERS);
-        this.allowance = new PeerRateLimit((long) PIECES_PER_PERIOD * settings.chunkBytes(), settings.answerMicros());
+        this.rateLimit = new PeerRateLimit((long) PIECES_PER_PERIOD * settings.chunkBytes(), settings.answerMicros());
         this.effects = effects;
     }
 
@@ -101,7 +101,7 @@ final class SnapshotServer {
 
     /** Reading and verifying a file costs time, so the limit applies first. */
     void askedForFile(int peer, Digest root, Archive archive, long nowMicros) {
-        if (allowance.take(peer, leastBytes, nowMicros)) {
+        if (rateLimit.take(peer, leastBytes, nowMicros)) {
             archive.file(root)
                     .ifPresent(file -> give(
                             peer,
@@ -119,11 +119,11 @@ final class SnapshotServer {
         } else {
             give(peer, new TransferMessage.Gone(sequence), 0, nowMicros);
         }
-        return found.filter(state -> allowance.take(peer, 0, nowMicros));
+        return found.filter(state -> rateLimit.take(peer, 0, nowMicros));
     }
 
     private void give(int to, TransferMessage answer, long bytes, long nowMicros) {
-        if (allowance.take(to, Math.max(bytes, leastBytes), nowMicros)) {
+        if (rateLimit.take(to, Math.max(bytes, leastBytes), nowMicros)) {
             send(to, answer);
         }
     }

@@ -26,10 +26,10 @@ public final class StateTransfer {
     private Membership membership;
     private List<Integer> peers;
     private final TransferSettings settings;
-    private final SnapshotServer donor;
+    private final SnapshotServer server;
     private final Download.Verified verified = new Download.Verified(new TreeMap<>());
     private List<TransferEffect> effects = new ArrayList<>();
-    private Optional<CheckpointPoll> survey = Optional.empty();
+    private Optional<CheckpointPoll> poll = Optional.empty();
     private Optional<Download> download = Optional.empty();
     private Optional<ArchiveRepair> repair = Optional.empty();
     private long wantedSequence;
@@ -55,7 +55,7 @@ public final class StateTransfer {
         this.peers =
                 genesis.voters().stream().filter(replicaId -> replicaId != me).toList();
         this.settings = settings;
-        this.donor = new SnapshotServer(settings, this::emit);
+        this.server = new SnapshotServer(settings, this::emit);
     }
 
     /** The replica's membership, its known configurations or its peers have changed. */
@@ -95,7 +95,7 @@ public final class StateTransfer {
 
     /** This replica can give the state of a stable checkpoint from now on. */
     public void keep(Snapshot snapshot) {
-        donor.keep(snapshot, nowMicros);
+        server.keep(snapshot, nowMicros);
         scrub();
     }
 
@@ -106,19 +106,19 @@ public final class StateTransfer {
 
     /** How many states this replica keeps for others. */
     public int snapshots() {
-        return donor.size();
+        return server.size();
     }
 
     /** The pages of these states. */
     public Stream<Page> donatedPages() {
-        return donor.pages();
+        return server.pages();
     }
 
     /** From an authenticated peer. */
     public List<TransferEffect> received(int peer, TransferMessage message, long atMicros) {
         nowMicros = atMicros;
         onMessage(peer, message);
-        return goOn();
+        return advance();
     }
 
     /**
@@ -143,7 +143,7 @@ public final class StateTransfer {
     /** The time that {@link #nextWakeMicros()} named has come. */
     public List<TransferEffect> tick(long atMicros) {
         nowMicros = atMicros;
-        return goOn();
+        return advance();
     }
 
     public long nextWakeMicros() {
@@ -159,27 +159,27 @@ public final class StateTransfer {
 
     /** Whether a state is being looked for or taken. */
     public boolean isUnderWay() {
-        return survey.isPresent() || download.isPresent();
+        return poll.isPresent() || download.isPresent();
     }
 
     /** Requests go to the snapshot server. Responses go to the poll, the download or the archive repair. */
     private void onMessage(int peer, TransferMessage message) {
         if (message instanceof TransferMessage.AskCheckpoint) {
-            donor.askedForCheckpoint(peer);
+            server.askedForCheckpoint(peer);
         } else if (message instanceof TransferMessage.NewestCheckpoint newest) {
-            if (survey.isPresent() && newest.certificate().stream().allMatch(this::isValid)) {
-                survey.get().add(peer, newest.certificate());
+            if (poll.isPresent() && newest.certificate().stream().allMatch(this::isValid)) {
+                poll.get().add(peer, newest.certificate());
             }
         } else if (message instanceof TransferMessage.AskManifest ask) {
-            donor.askedForManifest(peer, ask.sequence(), nowMicros);
+            server.askedForManifest(peer, ask.sequence(), nowMicros);
         } else if (message instanceof TransferMessage.FoundManifest found) {
             download.ifPresent(running -> running.received(peer, found));
         } else if (message instanceof TransferMessage.AskChunk ask) {
-            donor.askedForChunk(peer, ask, nowMicros);
+            server.askedForChunk(peer, ask, nowMicros);
         } else if (message instanceof TransferMessage.FoundChunk found) {
             download.ifPresent(running -> running.received(peer, found));
         } else if (message instanceof TransferMessage.AskFile ask) {
-            repair.ifPresent(files -> donor.askedForFile(peer, ask.root(), files.archive(), nowMicros));
+            repair.ifPresent(files -> server.askedForFile(peer, ask.root(), files.archive(), nowMicros));
         } else if (message instanceof TransferMessage.FoundFile found) {
             repair.ifPresent(files -> files.received(peer, found));
         } else if (message instanceof TransferMessage.Gone gone) {
@@ -196,31 +196,31 @@ public final class StateTransfer {
         if (!isUnderWay()) {
             ask();
         }
-        return goOn();
+        return advance();
     }
 
     private void ask() {
         download = Optional.empty();
-        survey = Optional.of(new CheckpointPoll(size()));
-        askWhoHasNotAnswered();
+        poll = Optional.of(new CheckpointPoll(size()));
+        askSilentPeers();
     }
 
-    private void askWhoHasNotAnswered() {
+    private void askSilentPeers() {
         askAgainMicros = nowMicros + settings.answerMicros();
         for (int peer : peers) {
-            if (!survey.orElseThrow().hasAnswerOf(peer)) {
+            if (!poll.orElseThrow().hasAnswerOf(peer)) {
                 emit(new TransferEffect.Send(peer, new TransferMessage.AskCheckpoint()));
             }
         }
     }
 
-    private List<TransferEffect> goOn() {
-        repair.ifPresent(files -> files.goOn(nowMicros));
-        survey.ifPresent(this::choose);
-        if (survey.isPresent() && nowMicros >= askAgainMicros) {
-            askOn(survey.get());
+    private List<TransferEffect> advance() {
+        repair.ifPresent(files -> files.advance(nowMicros));
+        poll.ifPresent(this::choose);
+        if (poll.isPresent() && nowMicros >= askAgainMicros) {
+            pollAgain(poll.get());
         }
-        download.ifPresent(this::goOn);
+        download.ifPresent(this::advanceDownload);
         List<TransferEffect> taken = effects;
         effects = new ArrayList<>();
         return taken;
@@ -241,15 +241,15 @@ public final class StateTransfer {
     }
 
     private void take(Certificate target, CheckpointPoll answers) {
-        survey = Optional.empty();
+        poll = Optional.empty();
         isAskingAnew = false;
         askAgainMicros = Long.MAX_VALUE;
-        boolean isNamedByACorrectOne = answers.donors(target).size() >= answers.oneCorrect();
-        if (!isNamedByACorrectOne) {
+        boolean isAnnouncedByCorrectDonor = answers.donors(target).size() >= answers.oneCorrect();
+        if (!isAnnouncedByCorrectDonor) {
             emit(new TransferEffect.Show(target));
         }
-        donor.addChunksTo(verified.byDigest());
-        int timeout = isNamedByACorrectOne ? doublings : doublingsForFew;
+        server.addChunksTo(verified.byDigest());
+        int timeout = isAnnouncedByCorrectDonor ? doublings : doublingsForFew;
         download = Optional.of(new Download(target, answers, settings, timeout, verified, this::emit));
     }
 
@@ -261,7 +261,7 @@ public final class StateTransfer {
      * Polls again if the answers do not help. The only holder of a certificate may withhold its state, so an older
      * state is better than none.
      */
-    private void askOn(CheckpointPoll answers) {
+    private void pollAgain(CheckpointPoll answers) {
         Optional<Certificate> older = answers.highest(failed).filter(known -> known.sequence() > takenSequence);
         if (isEnough(answers) && isAskingAnew && older.isPresent()) {
             take(older.get(), answers);
@@ -270,18 +270,18 @@ public final class StateTransfer {
             isAskingAnew = true;
             ask();
         } else {
-            askWhoHasNotAnswered();
+            askSilentPeers();
         }
     }
 
-    private void goOn(Download running) {
-        running.goOn(nowMicros);
+    private void advanceDownload(Download running) {
+        running.advance(nowMicros);
         Optional<TransferEffect.Install> result = running.result();
         if (result.isPresent()) {
             taken(running.target().sequence());
             effects.add(result.get());
         } else if (running.isHopeless()) {
-            if (running.isNamedByACorrectOne()) {
+            if (running.isAnnouncedByCorrectDonor()) {
                 doublings = doublingsAfter(running, doublings);
             } else {
                 failed = failedWith(running.namedBy());
@@ -317,7 +317,7 @@ public final class StateTransfer {
     }
 
     private void finish() {
-        survey = Optional.empty();
+        poll = Optional.empty();
         download = Optional.empty();
         verified.byDigest().clear();
         failed = ImmutableSortedSet.of();

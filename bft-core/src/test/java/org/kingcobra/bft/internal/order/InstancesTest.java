@@ -132,13 +132,13 @@ class InstancesTest {
         instance.recallAccept(vote(1, SignedKind.ACCEPT, 0, 1, ONE), LOCK);
         instance.writes.add(vote(2, SignedKind.WRITE, 0, 1, ONE));
         instance.accepts.add(vote(2, SignedKind.ACCEPT, 0, 1, ONE));
-        instance.startOver(0);
+        instance.reset(0);
         assertTrue(instance.proposal().isEmpty());
         assertTrue(instance.ownWrite().isPresent() && instance.ownAccept().isPresent());
         assertTrue(instance.lock().isPresent());
         assertTrue(instance.writes.of(1).size() == 1 && instance.accepts.of(1).size() == 1);
         assertTrue(instance.writes.of(2).isEmpty() && instance.accepts.of(2).isEmpty());
-        instance.startOver(1);
+        instance.reset(1);
         assertFalse(instance.isVotedOn());
         assertTrue(instance.lock().isEmpty());
         assertTrue(instance.writes.of(1).isEmpty() && instance.accepts.of(1).isEmpty());

@@ -123,7 +123,7 @@ class RegenciesTest {
     @Test
     void timeoutDoublesUpToALimit() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
-        timeout.startOver(50);
+        timeout.reset(50);
         assertEquals(1_050, timeout.startByMicros());
         assertEquals(1_070, timeout.suspectAtMicros(70));
         assertEquals(1_050, timeout.suspectAtMicros(20));
@@ -142,7 +142,7 @@ class RegenciesTest {
     @Test
     void timeoutHalvesWhereHalfIsEnoughAndNothingWaitsOn() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
-        timeout.startOver(50);
+        timeout.reset(50);
         timeout.backOff(0);
         timeout.backOff(0);
         timeout.recover(OptionalLong.of(50), 60);
@@ -161,7 +161,7 @@ class RegenciesTest {
     @Test
     void timeoutThatIsUsedIsTriedWithLessNowAndThen() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
-        timeout.startOver(50);
+        timeout.reset(50);
         timeout.backOff(50);
         timeout.recover(OptionalLong.of(14_000), 50 + 15_999);
         assertEquals(2_050, timeout.startByMicros());

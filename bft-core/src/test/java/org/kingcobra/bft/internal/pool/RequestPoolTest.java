@@ -143,7 +143,7 @@ class RequestPoolTest {
         assertEquals(List.of("a 4", "b 2"), texts(pool.take(3)));
         assertEquals(List.of("a 5"), texts(pool.take(4)));
         assertEquals(List.of(), pool.take(5));
-        pool.startOver();
+        pool.reset();
         assertEquals(List.of("a 1", "a 2"), texts(pool.take(1)));
     }
 

@@ -44,7 +44,7 @@ class ArchiveRepairTest {
         assertFalse(repair.isComplete());
         for (int step = 0; step < 1_000 && !repair.isComplete(); step++) {
             nowMicros = Math.max(nowMicros, repair.nextWakeMicros(nowMicros));
-            repair.goOn(nowMicros);
+            repair.advance(nowMicros);
             while (!effects.isEmpty()) {
                 perform(effects.remove());
             }
@@ -107,7 +107,7 @@ class ArchiveRepairTest {
 
     @Test
     void aFloodOfFalseFilesIsReportedOnce() {
-        repair.goOn(0);
+        repair.advance(0);
         effects.clear();
         Digest root = own.archive().topFiles().get(0).root();
         IntStream.range(0, 100).forEach(i -> repair.received(1, new TransferMessage.FoundFile(root, root.bytes())));
