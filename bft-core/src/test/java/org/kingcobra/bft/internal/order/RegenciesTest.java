@@ -134,10 +134,16 @@ class RegenciesTest {
             timeout.backOff(0);
         }
         assertEquals(50 + 64_000, timeout.startByMicros());
-        timeout.told(7);
-        assertEquals(107, timeout.tellAtMicros(true));
-        assertEquals(207, timeout.tellAtMicros(false));
-    }
+        }
+
+@Test
+void theStatusPeriodIsShorterWhileWorkIsUnfinished() {
+TestReplica follower = TestReplica.of(1);
+follower.tickAt(207);
+assertEquals(207 + 200, follower.replica.nextWakeMicros());
+follower.decides(2, TestReplica.ONE);
+assertEquals(207 + 100, follower.replica.nextWakeMicros());
+}
 
     @Test
     void timeoutHalvesWhereHalfIsEnoughAndNothingWaitsOn() {
