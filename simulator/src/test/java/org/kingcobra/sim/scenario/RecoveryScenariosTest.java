@@ -64,7 +64,7 @@ class RecoveryScenariosTest {
             assertTrue(cluster.restored(3) > 0, "it was given no state: " + cluster);
             hasGivenAManifest |=
                     cluster.behaviours().isSuspected(3, faulty, "a manifest that is not the one of checkpoint");
-            hasGivenAChunk |= cluster.behaviours().isSuspected(3, faulty, "which is not so");
+            hasGivenAChunk |= cluster.behaviours().isSuspected(3, faulty, "which has the wrong digest");
             decisions += cluster.behaviours().count(faulty, Message.Decided.class::isInstance);
         }
         assertTrue(hasGivenAManifest, "no manifest was false");

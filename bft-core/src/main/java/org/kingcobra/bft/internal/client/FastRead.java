@@ -20,13 +20,13 @@ import org.kingcobra.bft.model.GroupSize;
  */
 public final class FastRead {
 
-    /** What the client does next. */
+    /** The client's next step. */
     public enum Next {
         /** More answers are needed and may come. */
         WAIT,
-        /** Some are behind: they are to answer when they have executed {@link #minimum()}. */
+        /** Some replicas lag. They must answer again once they have executed {@link #minimum()}. */
         ASK_AGAIN,
-        /** The answers contradict each other, as they are of different states: the read is to be ordered. */
+        /** The answers come from different states and disagree, so the read must be ordered. */
         FALL_BACK,
         /** There is a {@link #result()}. */
         DONE
@@ -35,9 +35,9 @@ public final class FastRead {
     private final GroupSize size;
     private final List<Integer> voters;
     private long membership;
-    /** Of any membership. */
+    /** The latest answer of each replica, under any membership. */
     private final TreeMap<Integer, ReadResponse> newest = new TreeMap<>();
-    /** Of each replica what its first answer said: later ones would let new commands push the minimum up for ever. */
+    /** The mark in each replica's first answer. With later marks, new commands could raise the minimum for ever. */
     private final TreeMap<Integer, Long> accepted = new TreeMap<>();
 
     /** @param membership the newest one that the client knows of */
@@ -52,9 +52,9 @@ public final class FastRead {
         this.membership = membership;
     }
 
-    /** Counts what a replica signed or an authenticated link brought; its last answer counts, once. */
+    /** Adds an answer that came signed, or over an authenticated link. Only the latest answer of a replica counts. */
     public void add(int replica, ReadResponse answer) {
-        checkArgument(voters.contains(replica), "expected a seat of %s, got %s", voters, replica);
+        checkArgument(voters.contains(replica), "expected one of the voters %s, got %s", voters, replica);
         if (answer.isSound()) {
             newest.put(replica, answer);
             followMemberships();
@@ -62,7 +62,7 @@ public final class FastRead {
         }
     }
 
-    /** Of the f+1 replicas that name the newest memberships one is correct. */
+    /** Moves to the newest membership that f+1 replicas have reached. One of them is correct. */
     private void followMemberships() {
         long reached = newest.values().stream()
                 .map(answer -> answer.mark().membership())
@@ -83,7 +83,7 @@ public final class FastRead {
         }
     }
 
-    /** Under which answers count. */
+    /** The membership whose answers count. */
     public long membership() {
         return membership;
     }
@@ -94,7 +94,7 @@ public final class FastRead {
                 .toList();
     }
 
-    /** The replicas whose answers, if they gave any, do not show {@link #minimum()}: they are to be asked again for that. */
+    /** The replicas that have not answered from a state at {@link #minimum()} or later. The client asks them again. */
     public List<Integer> behind() {
         long minimum = minimum();
         return voters.stream()
@@ -131,7 +131,7 @@ public final class FastRead {
         return counted().size() < size.n() ? Next.WAIT : Next.FALL_BACK;
     }
 
-    /** What f+1 replicas that are not behind say alike. */
+    /** The result on which f+1 sufficiently recent answers agree. */
     public Optional<ByteString> result() {
         if (accepted.size() < size.quorum()) {
             return Optional.empty();

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /**
- * What became of an envelope that a client has brought to a replica. It is that replica's word alone, given outside the order: it counts
- * towards no f+1 answers and proves nothing.
+ * A replica's response to a client's envelope. It is one replica's unordered claim, so it proves nothing and does not
+ * count as one of the f+1 answers.
  *
- * @param reason for a person; empty where there is nothing to explain
- * @param displaced envelopes of other clients that were dropped to make room. Those clients get BUSY
+ * @param reason an explanation for a person, or empty
+ * @param displaced envelopes of other clients that the pool has dropped for this one. Those clients get BUSY
  */
 public record Admission(Outcome outcome, String reason, List<ByteString> displaced) {
     public static final String DISPLACED = "a client with less pending took its place";
@@ -17,7 +17,7 @@ public record Admission(Outcome outcome, String reason, List<ByteString> displac
         this(outcome, reason, List.of());
     }
 
-    /** What its client may conclude. */
+    /** The conclusion for the client. */
     public enum Outcome {
         /** The envelope is pending. */
         TAKEN,
@@ -25,7 +25,7 @@ public record Admission(Outcome outcome, String reason, List<ByteString> displac
         KNOWN,
         /** The group is overloaded: the client should send it again later, and less often. */
         BUSY,
-        /** It will not be ordered, however often it is sent. */
+        /** The envelope will not be ordered, however often it is sent. */
         REFUSED
     }
 

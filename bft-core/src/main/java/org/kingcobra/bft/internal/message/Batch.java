@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Digest;
  * every byte. Otherwise a relay could swap a client's signature and frame the leader (rule 4).
  */
 public final class Batch {
-    /** What fills a sequence for which nothing was certified. */
+    /** The batch that fills a sequence for which no value was certified. */
     public static final Batch EMPTY = of(List.of());
 
     private final ImmutableList<ByteString> envelopes;
@@ -44,12 +44,12 @@ public final class Batch {
                 envelopes.stream().map(Digest::of).collect(ImmutableList.toImmutableList()));
     }
 
-    /** Of envelopes whose digests were worked out already. */
+    /** Creates a batch of envelopes whose digests are already known. */
     public static Batch of(List<ByteString> envelopes, List<Digest> digests) {
         return new Batch(ImmutableList.copyOf(envelopes), ImmutableList.copyOf(digests));
     }
 
-    /** Those of its envelopes whose positions pass, in order. */
+    /** The batch of those envelopes whose positions match, in the same order. */
     public Batch only(IntPredicate position) {
         List<ByteString> kept = new ArrayList<>(envelopes.size());
         List<Digest> keptDigests = new ArrayList<>(envelopes.size());
@@ -66,7 +66,7 @@ public final class Batch {
         return envelopes;
     }
 
-    /** Of each envelope. */
+    /** The digest of each envelope. */
     public List<Digest> digests() {
         return digests;
     }
@@ -75,7 +75,7 @@ public final class Batch {
         return envelopes.isEmpty();
     }
 
-    /** All envelopes together. */
+    /** The total size of the envelopes. */
     public long bytes() {
         return bytes;
     }

@@ -26,7 +26,7 @@ public record Certificate(SignedKind kind, Slot slot, Digest digest, SortedMap<I
         return slot.sequence();
     }
 
-    /** Whether it proves what it says: a quorum of the membership signed it. */
+    /** Whether the certificate is of the expected kind, and a quorum of the membership has signed it. */
     public boolean isValid(Membership membership, SignedKind expected) {
         return kind == expected
                 && slot.membership() == membership.id()

@@ -4,22 +4,25 @@ import java.util.Optional;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 
-/** What one replica signed and no correct program signs (rule 18); convinces a stranger, with the rule for envelopes where it is about one. */
+/**
+ * Signed statements that no correct replica makes (rule 18). A third party can verify them. For a forged envelope it
+ * also needs the group's rule for envelopes.
+ */
 public sealed interface Evidence {
     int accused();
 
-    /** Where the accused signed. */
+    /** The slot in which the accused has signed. */
     Slot slot();
 
-    /** The key that had the seat then; empty if the chain does not reach so far. */
+    /** The accused replica's key at that time; empty if the chain does not reach that configuration. */
     default Optional<ClientId> accusedKey(ConfigurationChain chain) {
         return chain.numbered(Membership.configurationOf(slot().membership())).flatMap(then -> then.key(accused()));
     }
 
     /**
-     * Whether the accused has signed what it says, whichever membership that was in.
+     * Whether the accused has signed these statements, under the membership that they name.
      *
-     * @param membership any of the group, for its keys
+     * @param membership any membership of the group; it supplies the keys
      */
     boolean isSigned(Membership membership);
 
@@ -43,13 +46,13 @@ public sealed interface Evidence {
                     && membership.numbered(second.slot().membership()).verifies(second);
         }
 
-        /** Of the others a correct replica may sign several. */
+        /** A correct replica may sign several statements of the other kinds for one slot. */
         private static boolean mayEquivocate(SignedKind kind) {
             return kind == SignedKind.PROPOSE || kind == SignedKind.WRITE || kind == SignedKind.ACCEPT;
         }
     }
 
-    /** A proposal of an envelope; proof if its client has not signed that. */
+    /** A proposal that holds an envelope. It is proof if the envelope's client has not signed it. */
     record ForgedEnvelope(Vote proposal, Batch batch, int index) implements Evidence {
         @Override
         public int accused() {

@@ -6,13 +6,13 @@ import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a replica starts with (rules 10 and 11). An incarnation lasts while the replica remembers all its votes. An
- * amnesiac replica draws a new nonce, and votes once a roster holds it.
+ * The data that a replica starts from (rules 10 and 11). An incarnation lasts while the replica remembers all its
+ * votes. An amnesiac replica draws a new nonce, and votes once a roster holds it.
  *
  * @param nonce {@link Digest#ZERO} for the first incarnation
  * @param roster the roster that decides the next sequence
  * @param stable the checkpoint of its state; empty for the genesis
- * @param records what it has logged since, in any order
+ * @param records the log records since that checkpoint, in any order
  */
 public record Incarnation(
         Digest nonce,
@@ -24,7 +24,7 @@ public record Incarnation(
         records = ImmutableList.copyOf(records);
     }
 
-    /** A replica's first start: nobody has heard of it. */
+    /** The incarnation of a replica's first start. */
     public static Incarnation first(int replicas) {
         return new Incarnation(Digest.ZERO, Roster.genesis(replicas), Optional.empty(), Optional.empty(), List.of());
     }

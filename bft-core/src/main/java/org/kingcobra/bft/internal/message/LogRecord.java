@@ -3,22 +3,23 @@ package org.kingcobra.bft.internal.message;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
-/** What a replica must not forget over a restart (rule 10). */
+/** A fact that a replica must remember across a restart (rule 10). */
 public sealed interface LogRecord {
-    /** It signed a WRITE for this batch. */
+    /** The replica has signed a WRITE for this batch. */
     record Wrote(Vote write, Batch batch) implements LogRecord {}
 
-    /** It signed an ACCEPT, locked by this certificate of WRITEs. */
+    /** The replica has signed an ACCEPT. The certificate of WRITEs is its lock. */
     record Accepted(Vote accept, Certificate lock) implements LogRecord {}
 
-    /** It votes in no lower regency any more. */
+    /** The replica has signed a STOP, and votes in no lower regency. */
     record Stopped(Vote stop) implements LogRecord {}
 
-    /** It may propose or sync in this regency until it restarts. */
+    /** The replica leads this regency. After a restart it must not propose or send SYNC in it. */
     record Led(Slot regency) implements LogRecord {}
 
     /**
-     * It is in this regency, as its membership has begun or a SYNC says so: it votes in no lower one, whether or not it asked for it.
+     * The replica has entered this regency, by a SYNC or at the start of a membership. It votes in no lower one,
+     * whether or not it has sent STOP.
      *
      * @param sync the SYNC that its votes in this regency follow. Only an audit reads it
      */
@@ -33,9 +34,9 @@ public sealed interface LogRecord {
     }
 
     /**
-     * This was decided; nothing but a CHECKPOINT waits for the disk to hold it.
+     * A decision. Only a CHECKPOINT waits until this record is on disk.
      *
-     * @param batch none where a {@link Wrote} of the same sequence holds it: the two are needed equally long
+     * @param batch empty if a {@link Wrote} of the same sequence holds it. Both records are retained equally long
      */
     record Decided(Certificate decision, Optional<Batch> batch) implements LogRecord {
         public Decided(Certificate decision, Batch batch) {
@@ -48,7 +49,10 @@ public sealed interface LogRecord {
         }
     }
 
-    /** It has answered this batch, which led from one chain head to the other. No message waits for this record. */
+    /**
+     * The replica has answered this batch, which led from one chain head to the other. No message waits for this
+     * record.
+     */
     record Executed(long sequence, Digest previousHead, Digest chainHead) implements LogRecord {
 
         @Override
@@ -57,7 +61,7 @@ public sealed interface LogRecord {
         }
     }
 
-    /** Whether later messages wait until it is on disk. */
+    /** Whether later messages wait until this record is on disk. */
     default boolean isAwaited() {
         return true;
     }

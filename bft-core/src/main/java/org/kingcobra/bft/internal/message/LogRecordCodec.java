@@ -12,11 +12,11 @@ import org.kingcobra.bft.internal.wire.WroteProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 
-/** Log records as bytes. Decoding is total: a record, or nothing. */
+/** Encodes and decodes log records. Decoding never throws: malformed bytes give an empty result. */
 public final class LogRecordCodec {
     private LogRecordCodec() {}
 
-    /** In the newest version. */
+    /** Encodes in the newest version. */
     public static ByteString encode(LogRecord entry) {
         return encode(entry, FormatVersion.NEWEST);
     }

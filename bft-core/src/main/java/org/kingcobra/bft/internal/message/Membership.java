@@ -12,7 +12,10 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 
-/** Who orders, by seat, and how their signatures are told from others'. */
+/**
+ * The replicas that vote, with their ids and keys. This class signs and verifies their votes, and names the leader of
+ * each regency.
+ */
 public final class Membership {
     /** The id that votes cover while the replicas agree on a history. Each first start uses it, so such votes are no evidence. */
     public static final Digest FOUNDING = Digest.ZERO;
@@ -23,7 +26,7 @@ public final class Membership {
     private static final int COUNT_BITS = 40;
 
     private static final int RECENT_MAX = 64;
-    /** More than there are kinds: those of one sequence have places of their own. */
+    /** This exceeds the number of kinds, so the statements of one sequence never collide in the cache. */
     private static final int RECENT_PER_SEQUENCE = 8;
 
     private final Digest group;
@@ -36,10 +39,13 @@ public final class Membership {
     private final List<Integer> leaders;
     private final GroupSize size;
     private final SignatureCheck signatures;
-    /** What replicas vote for at the moment: all of them sign the same, so it is digested once. A place may be lost, never wrong. */
+    /**
+     * A cache of recent statements. All replicas sign the same statement, so it is hashed once. A race may lose an
+     * entry, but cannot corrupt one.
+     */
     private final @Nullable Statement[] recent = new Statement[RECENT_MAX];
 
-    /** What a signature is over. */
+    /** A statement, with the digest that its signatures cover. */
     private record Statement(SignedKind kind, Slot slot, Digest digest, Digest signed) {
         boolean says(SignedKind otherKind, Slot otherSlot, Digest otherDigest) {
             return kind == otherKind && slot.equals(otherSlot) && digest.equals(otherDigest);
@@ -94,7 +100,7 @@ public final class Membership {
         return id >>> COUNT_BITS;
     }
 
-    /** How many memberships came before this one. */
+    /** The number of memberships before this one. */
     public static long countOf(long id) {
         return id & ((1L << COUNT_BITS) - 1);
     }
@@ -133,7 +139,7 @@ public final class Membership {
         return signatures;
     }
 
-    /** The seats that vote, ascending. */
+    /** The ids of the voters, ascending. */
     public List<Integer> voters() {
         return configuration.voters();
     }
@@ -157,7 +163,7 @@ public final class Membership {
         return configuration;
     }
 
-    /** Whose the membership is: part of all that its members sign. */
+    /** The id of the group. Every signature of a member covers it. */
     public Digest group() {
         return group;
     }
@@ -170,7 +176,9 @@ public final class Membership {
         return size;
     }
 
-    /** The seat that leads. The voters that are not skipped take turns, in the order of their seats (rules 21 and 22). */
+    /**
+     * The id of the leader. The voters that are not skipped take turns, in the order of their ids (rules 21 and 22).
+     */
     public int leader(long regency) {
         return leaders.get(Math.floorMod(regency, leaders.size()));
     }
@@ -189,7 +197,7 @@ public final class Membership {
         return new Slot(id, regency, sequence);
     }
 
-    /** Whether it is the key of one of the replicas. */
+    /** Whether the key belongs to one of the replicas. */
     public boolean isOf(ClientId client) {
         return configuration.replicaIdOf(client) >= 0;
     }
@@ -199,8 +207,8 @@ public final class Membership {
     }
 
     /**
-     * Whether the seat votes, and its link has the same key. Links follow the newest known configuration. A seat that it
-     * has removed keeps the link of the one before.
+     * Whether the replica votes, and its link has the same key. Links follow the newest known configuration. A replica
+     * that this configuration has removed keeps its link from the previous one.
      */
     public boolean isLinkedVoter(int replica) {
         Configuration newest = chain.newest();
@@ -213,7 +221,7 @@ public final class Membership {
         return configuration.sharesVoter(linked, replica);
     }
 
-    /** Whether the replica has signed this. */
+    /** Whether the vote is of this membership, and carries a valid signature of a voter. */
     public boolean verifies(Vote vote) {
         return vote.slot().membership() == id
                 && isVoter(vote.replica())
@@ -231,7 +239,7 @@ public final class Membership {
                         key, signed(certificate.kind(), certificate.slot(), certificate.digest()), signature);
     }
 
-    /** Whether every signer that it names has a seat. This bounds its size. */
+    /** Whether every signer of the certificate is a voter. This bounds the certificate's size. */
     public boolean mayHaveMade(Certificate certificate) {
         return certificate.signatures().keySet().stream().allMatch(this::isVoter);
     }
@@ -260,11 +268,11 @@ public final class Membership {
     }
 
     private Digest signed(SignedKind kind, Slot slot, Digest digest) {
-        int place = (int) Math.floorMod(RECENT_PER_SEQUENCE * slot.sequence() + kind.code(), (long) RECENT_MAX);
-        Statement known = recent[place];
+        int index = (int) Math.floorMod(RECENT_PER_SEQUENCE * slot.sequence() + kind.code(), (long) RECENT_MAX);
+        Statement known = recent[index];
         if (known == null || !known.says(kind, slot, digest)) {
             known = new Statement(kind, slot, digest, digested(kind, slot, digest));
-            recent[place] = known;
+            recent[index] = known;
         }
         return known.signed();
     }

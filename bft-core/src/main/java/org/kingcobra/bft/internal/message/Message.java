@@ -5,9 +5,12 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
-/** What replicas say to each other. The link tells who sent it; what must convince others is signed. */
+/**
+ * A message of the ordering protocol. The link authenticates its sender. A message that must convince a third party is
+ * signed.
+ */
 public sealed interface Message {
-    /** Whether it only asks for what the sender lacks: all that a replica without memory may say (rule 11). */
+    /** Whether the message only requests missing data. An amnesiac replica may send no other kind (rule 11). */
     default boolean isFetch() {
         return false;
     }
@@ -15,7 +18,10 @@ public sealed interface Message {
     /** The leader's value for a sequence. {@code vote} is its PROPOSE over the batch's digest. */
     record Propose(Vote vote, Batch batch) implements Message {
 
-        /** This message, or the same by digests if the batch is larger than this and all its envelopes went to all. */
+        /**
+         * Returns this message, or its form by digests if the batch exceeds the limit and every replica got all its
+         * envelopes.
+         */
         public Message inlineUpTo(int bytesMax) {
             boolean needsBodies = batch.bytes() <= bytesMax
                     || batch.envelopes().stream()
@@ -32,16 +38,19 @@ public sealed interface Message {
         }
     }
 
-    /** A WRITE or an ACCEPT of the sender's, or one that it passes on. */
+    /** The sender's WRITE or ACCEPT, or a leader's PROPOSE vote that the sender relays. */
     record VoteMessage(Vote vote) implements Message {}
 
-    /** The sender votes in no regency below that of the vote any more. */
+    /** The sender promises not to vote in any regency below that of this vote. */
     record Stop(Vote vote) implements Message {}
 
-    /** What the sender knows of undecided sequences, for the leader of a new regency. */
+    /** The sender's decisions and locks, for the leader of a new regency. */
     record StopData(SignedStopData data) implements Message {}
 
-    /** The Q STOPDATAs from which everybody computes what the new regency starts with. {@code vote} is its leader's SYNC over them. */
+    /**
+     * The Q STOPDATAs from which every replica computes the first values of a new regency. {@code vote} is the leader's
+     * signature over them.
+     */
     record Sync(Vote vote, List<SignedStopData> proofs) implements Message {
         public Sync {
             proofs = ImmutableList.copyOf(proofs);
@@ -52,7 +61,7 @@ public sealed interface Message {
             return vote.slot();
         }
 
-        /** What its leader signs. */
+        /** The digest that the leader signs. */
         public static Digest digest(List<SignedStopData> proofs) {
             Digest.Hasher hasher = Digest.hasher().add(proofs.size());
             for (SignedStopData proof : proofs) {
@@ -64,21 +73,21 @@ public sealed interface Message {
         }
     }
 
-    /** The sender's state after a sequence. */
+    /** The digest of the sender's state after a sequence. */
     record Checkpoint(Vote vote) implements Message {}
 
     /**
-     * Where the sender stands, so that others send again what it has missed (rule 7).
+     * The sender's progress, so that its peers retransmit the messages that it has missed (rule 7).
      *
-     * @param regency installed
-     * @param synced whether the regency has started for it
-     * @param stopped the highest regency that it asked for
+     * @param regency the installed regency
+     * @param synced whether that regency has started at the sender
+     * @param stopped the highest regency for which the sender has sent STOP
      * @param deferred the sequences by which deferred checkpoints have extended its log
      */
     record Status(
             long membership, long regency, boolean synced, long stopped, long executed, long stable, long deferred)
             implements Message {
-        /** Of a replica that has deferred no checkpoint since its stable one. */
+        /** The status of a replica that has deferred no checkpoint since its stable one. */
         public Status(long membership, long regency, boolean synced, long stopped, long executed, long stable) {
             this(membership, regency, synced, stopped, executed, stable, 0);
         }
@@ -101,28 +110,28 @@ public sealed interface Message {
         }
     }
 
-    /** The batch that was asked for; it speaks for itself. */
+    /** The answer to a FETCH. The receiver verifies the batch by its digest. */
     record FoundBatch(long sequence, Batch batch) implements Message {}
 
-    /** A decision with what proves it. */
+    /** A decided batch with its certificate. */
     record Decided(Certificate certificate, Batch batch) implements Message {}
 
     /** The sender's stable checkpoint, for a lagging replica. */
     record StableCheckpoint(Certificate certificate) implements Message {}
 
-    /** The sender waits for its leader, and asks whether that is alive. */
+    /** The sender waits for its leader, and asks whether the leader is alive. */
     record Ping(long executed) implements Message {}
 
     /** The answer to a PING. */
     record Pong() implements Message {}
 
-    /** The sender would leave this regency and all earlier ones. It promises nothing, and goes on voting. */
+    /** The sender wants to leave this regency and all earlier ones. It promises nothing, and keeps voting. */
     record Suspect(long membership, long regency) implements Message {}
 
     /**
-     * A STOPDATA as its sender signed it, to be shown to others.
+     * A STOPDATA with its sender's signature, so that a leader can relay it.
      *
-     * @param vote over the digest of the body
+     * @param vote the signature over the digest of the body
      * @param body an encoded {@link StopDataBody}, kept and verified as received
      */
     record SignedStopData(Vote vote, ByteString body) {

@@ -24,11 +24,13 @@ import org.kingcobra.bft.internal.wire.SuspectProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 
-/** Messages, certificates and evidence as bytes. Decoding is total: a value, or nothing. */
+/**
+ * Encodes and decodes messages, certificates and evidence. Decoding never throws: malformed bytes give an empty result.
+ */
 public final class MessageCodec {
     private MessageCodec() {}
 
-    /** In the newest version. A link encodes in the version that its ends have agreed on. */
+    /** Encodes in the newest version. A link uses the version that its ends have agreed on. */
     public static ByteString encode(Message message) {
         return encode(message, FormatVersion.NEWEST);
     }
@@ -197,7 +199,8 @@ public final class MessageCodec {
             Optional<Certificate> stable =
                     body.hasStable() ? Optional.of(WireParts.certificate(body.getStable())) : Optional.empty();
             StopDataBody decoded = new StopDataBody(stable, executed, undecided);
-            return Optional.of(decoded).filter(known -> encode(known).equals(bytes)); // else it might hold anything
+            return Optional.of(decoded)
+                    .filter(known -> encode(known).equals(bytes)); // Unknown fields could hold any data.
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -215,12 +218,12 @@ public final class MessageCodec {
         }
     }
 
-    /** Evidence from a history that has the id of its group. */
+    /** Encodes evidence from a history that has the id of its group. */
     public static ByteString encode(Evidence evidence) {
         return encode(evidence, EvidenceProto.newBuilder());
     }
 
-    /** Evidence from the history of this membership. */
+    /** Encodes evidence from the history of this membership. */
     public static ByteString encode(Evidence evidence, Membership membership) {
         return membership.history().equals(membership.group())
                 ? encode(evidence)

@@ -5,11 +5,11 @@ import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a replica says.
+ * One replica's answer to a fast read (rule 15).
  *
- * @param mark how it stands, so that the client can judge how old the result is
- * @param digest of the result
- * @param result the bytes, unless another replica is to give them
+ * @param mark the replica's progress, by which the client judges the age of the result
+ * @param digest the digest of the result
+ * @param result the bytes, or empty if the replica withholds them
  */
 public record ReadResponse(ReadMark mark, Digest digest, Optional<ByteString> result) {
     public static ReadResponse of(ReadMark mark, ByteString result) {

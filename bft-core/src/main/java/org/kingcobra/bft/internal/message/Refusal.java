@@ -1,6 +1,6 @@
 package org.kingcobra.bft.internal.message;
 
-/** Why a replica did not use a message. A refusal is local: it is never sent, and it is no evidence. */
+/** The reason why a replica did not use a message. A refusal is local: it is never sent, and it is no evidence. */
 public enum Refusal {
     /** The sequence is at or below the stable checkpoint, or beyond the end of the log. */
     OUTSIDE_THE_LOG(false),

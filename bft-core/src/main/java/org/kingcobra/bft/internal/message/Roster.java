@@ -8,17 +8,17 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Which incarnation of each replica votes in a membership (rules 11 and 17).
+ * The incarnation of each replica that votes in a membership (rules 11 and 17).
  *
- * @param membership its number, from 0
+ * @param membership the id of the membership, from 0
  * @param firstSequence the first sequence that it decides; it ends where the next one begins
- * @param incarnations the nonce for each seat; {@link Digest#ZERO} for a first incarnation
+ * @param incarnations the nonce for each replica id; {@link Digest#ZERO} for a first incarnation
  * @param configuredAt the first sequence of its configuration; 0 for the genesis
  * @param skipped the voters that do not lead (rule 21)
  */
 public record Roster(
         long membership, long firstSequence, List<Digest> incarnations, long configuredAt, List<Integer> skipped) {
-    /** Stands in a seat whose holder has not joined yet. No incarnation has this nonce. */
+    /** The placeholder for a replica that has not joined yet. No incarnation has this nonce. */
     public static final Digest VACANT = Digest.of(ByteString.copyFromUtf8("kingcobra vacant seat"));
 
     public Roster {
@@ -26,12 +26,12 @@ public record Roster(
         skipped = ImmutableList.copyOf(skipped);
     }
 
-    /** Before anything was executed. */
+    /** The roster before the first batch. */
     public static Roster genesis(int replicas) {
         return new Roster(0, 1, Collections.nCopies(replicas, Digest.ZERO), 0, List.of());
     }
 
-    /** The next roster, with a new incarnation in one seat. */
+    /** The next roster, with a new incarnation of one replica. */
     public Roster replaced(int replicaId, Digest incarnation, long from) {
         List<Digest> changed = new ArrayList<>(incarnations);
         changed.set(replicaId, incarnation);

@@ -12,12 +12,12 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * How a client has sent a small envelope (rule 23). The client signs this with the operations, so no leader can change
- * it. It decides who gets which frame, and never what is executed.
+ * The route of a small envelope (rule 23). The client signs it with the operations, so no leader can change it. It
+ * affects which replicas get the envelope and which answer, and never the execution.
  *
  * @param leader the replica that the client takes for the leader, or {@link #UNKNOWN}
- * @param repliers one bit for each replica that is to answer, lowest bit first. If it is empty, the envelope went to all
- *     replicas, and all answer
+ * @param repliers one bit for each replica that is to answer, lowest bit first. If it is empty, the envelope went to
+ *     all replicas, and all answer
  */
 public record Routing(ClientInstance client, int leader, ByteString repliers) {
     public static final int UNKNOWN = -1;

@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
 
-/** What a replica signs, so that a signature of one kind is none of another. */
+/** The kind of a signed statement. The signature covers the kind, so it is not valid for any other kind. */
 public enum SignedKind {
     PROPOSE(1),
     WRITE(2),

@@ -1,18 +1,18 @@
 package org.kingcobra.bft.internal.message;
 
 /**
- * Where a vote is cast: the sequence to be decided, in one regency of one membership.
+ * The subject of a vote: one sequence, in one regency of one membership.
  *
- * @param membership which set of replicas votes, from 0
- * @param regency which of them leads, from 0 in each membership
- * @param sequence from 1; for messages about a whole regency 0
+ * @param membership the id of the set of voters, from 0
+ * @param regency the number that selects the leader, from 0 in each membership
+ * @param sequence from 1, or 0 in a message about a whole regency
  */
 public record Slot(long membership, long regency, long sequence) {
     public Slot at(long otherSequence) {
         return new Slot(membership, regency, otherSequence);
     }
 
-    /** Written out, since the generated one is slow until it is compiled. */
+    /** This method is written by hand, because the generated one is slow until the JIT compiles it. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Slot slot

@@ -6,11 +6,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What a replica proves about itself when its regency ends (rule 5): how far it has executed, and what it knows beyond.
+ * The content of a STOPDATA (rule 5): proof of how far its sender has executed, and the sender's later decisions and
+ * locks.
  *
  * @param stable its stable checkpoint's certificate
- * @param executed the decisions of the last W sequences that it executed, those at or below the checkpoint left out; ascending
- * @param undecided for what lies beyond: the decision, or the WRITE certificate of the highest regency; ascending
+ * @param executed the decisions of the last W executed sequences, ascending, without those at or below the checkpoint
+ * @param undecided for each later sequence, ascending: the decision, or else the WRITE certificate of the highest
+ *     regency
  */
 public record StopDataBody(Optional<Certificate> stable, List<Certificate> executed, List<Certificate> undecided) {
     public StopDataBody {
@@ -23,8 +25,8 @@ public record StopDataBody(Optional<Certificate> stable, List<Certificate> execu
     }
 
     /**
-     * Whether it denies an ACCEPT in this slot: it has not executed the sequence, and shows neither a decision there nor a lock of
-     * that regency or a later one. Only its claims count, and not whether their signatures are valid.
+     * Whether this body denies an ACCEPT in the slot. It does if the sequence is not executed, and has neither a
+     * decision nor a lock of that regency or a later one. Only the claims count here, and no signature is verified.
      */
     public boolean omitsLock(Slot accepted) {
         return executedSequence() < accepted.sequence()
@@ -42,38 +44,44 @@ public record StopDataBody(Optional<Certificate> stable, List<Certificate> execu
     }
 
     /**
-     * Whether it is in order and proves how far its sender has executed.
+     * Whether this body is well-formed and proves how far its sender has executed.
      *
      * @param isKnown whether a certificate is known to hold Q valid signatures
      */
     public boolean provesPast(Membership membership, int window, long logLength, Predicate<Certificate> isKnown) {
-        return stable.stream().allMatch(made -> isValid(made, SignedKind.CHECKPOINT, membership, isKnown))
+        return stable.stream().allMatch(certificate -> isValid(certificate, SignedKind.CHECKPOINT, membership, isKnown))
                 && isContiguousTail(window)
                 && isNear(logLength)
                 && isAscendingBeyondExecuted()
                 && undecided.stream().allMatch(known -> membership.mayHaveMade(known))
-                && executed.stream().allMatch(made -> isValid(made, SignedKind.ACCEPT, membership, isKnown));
+                && executed.stream()
+                        .allMatch(certificate -> isValid(certificate, SignedKind.ACCEPT, membership, isKnown));
     }
 
-    /** Whether what it knows beyond a sequence holds: there may be a thousand signatures for what somebody has executed since. */
+    /**
+     * Whether the certificates after a sequence are valid. Earlier ones are skipped: they may hold a thousand
+     * signatures, and another replica has executed them since.
+     */
     public boolean provesBeyond(long sequence, Membership membership) {
         return undecided.stream()
-                .filter(made -> made.sequence() > sequence)
-                .allMatch(made ->
-                        made.isValid(membership, SignedKind.ACCEPT) || made.isValid(membership, SignedKind.WRITE));
+                .filter(certificate -> certificate.sequence() > sequence)
+                .allMatch(certificate -> certificate.isValid(membership, SignedKind.ACCEPT)
+                        || certificate.isValid(membership, SignedKind.WRITE));
     }
 
-    /** A correct replica has voted for nothing further on, even if a crash has set it back to the state of an older checkpoint. */
+    /** A correct replica has cast no vote beyond this bound, even if a crash has set it back to an older checkpoint. */
     private boolean isNear(long logLength) {
         long most = executedSequence() + 2 * logLength;
         return undecided.isEmpty() || undecided.get(undecided.size() - 1).sequence() <= most;
     }
 
-    /** Of this membership or one before. */
+    /** Whether a certificate is valid, and of this membership or an earlier one. */
     private static boolean isValid(
-            Certificate made, SignedKind kind, Membership membership, Predicate<Certificate> isKnown) {
-        long id = made.slot().membership();
-        return id <= membership.id() && made.kind() == kind && (isKnown.test(made) || membership.accepts(made, kind));
+            Certificate certificate, SignedKind kind, Membership membership, Predicate<Certificate> isKnown) {
+        long id = certificate.slot().membership();
+        return id <= membership.id()
+                && certificate.kind() == kind
+                && (isKnown.test(certificate) || membership.accepts(certificate, kind));
     }
 
     private boolean isContiguousTail(int window) {

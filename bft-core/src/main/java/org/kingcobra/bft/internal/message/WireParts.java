@@ -16,9 +16,12 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.GroupSize;
 
-/** What messages and log records are made of, as protocol buffers; what does not decode is an {@link IllegalArgumentException}. */
+/**
+ * The parts of messages and log records as Protocol Buffers. A malformed part causes an {@link
+ * IllegalArgumentException}.
+ */
 final class WireParts {
-    /** Of Ed25519. */
+    /** The size of an Ed25519 signature. */
     private static final int SIGNATURE_BYTES_MAX = 64;
 
     private WireParts() {}
@@ -58,7 +61,7 @@ final class WireParts {
                 vote.getSignature());
     }
 
-    /** From version 2 on, without its digest if that equals the one which the reader will compute. */
+    /** From version 2 on, the digest is omitted if the reader can compute it. */
     static VoteProto encode(Vote vote, Digest implied, FormatVersion version) {
         VoteProto whole = encode(vote);
         return isImplied(vote.digest(), implied, version)
@@ -107,7 +110,7 @@ final class WireParts {
 
     static Certificate certificate(CertificateProto certificate) {
         int count = certificate.getReplicasCount();
-        checkArgument(count <= GroupSize.MAX_REPLICAS, "expected no more signers than a group has seats");
+        checkArgument(count <= GroupSize.MAX_REPLICAS, "expected no more signers than a group has replicas");
         checkArgument(count == certificate.getSignaturesCount(), "expected a signature for each replica");
         SortedMap<Integer, ByteString> signatures = new TreeMap<>();
         for (int i = 0; i < count; i++) {

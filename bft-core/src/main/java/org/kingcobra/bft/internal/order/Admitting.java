@@ -21,13 +21,22 @@ import org.kingcobra.bft.model.Digest;
  * 9). Sources: Sousa and Bessani, EDCC 2012; Castro and Liskov, OSDI 1999, section 4.1.
  */
 public final class Admitting {
-    /** Waiting envelopes of one replica's key. They are dropped last, and a batch holds one clock reading of each replica. */
+    /**
+     * The most pending envelopes of one replica's key. They are dropped last, and a batch holds one clock reading of
+     * each replica.
+     */
     static final int OWN_OF_REPLICA_MAX = 16;
 
-    /** Envelopes of clients that the group does not serve. A few are ordered, so that these clients get a final refusal. */
+    /**
+     * The rate for clients that the group does not serve. A few of their envelopes are ordered, so that they get a
+     * final refusal.
+     */
     static final int STRANGERS_PER_SECOND = 4;
 
-    /** Overtaken requests that are answered again in ten leader timeouts. After a restart, clients need these answers. */
+    /**
+     * The most overtaken requests that are answered again in ten leader timeouts. After a restart, clients need these
+     * answers.
+     */
     static final int OVERTAKEN_ANSWERED_MAX = 256;
 
     private static final int OVERTAKEN_KEPT_MAX = 1 << 14;
@@ -50,7 +59,7 @@ public final class Admitting {
         this.overtakenAnswers = new PeerRateLimit(OVERTAKEN_ANSWERED_MAX, 10 * state.settings.leaderTimeoutMicros());
     }
 
-    /** On a client's request, if it is valid and the pool has room: keep it. Otherwise say why not. */
+    /** On a client's request, if it is valid and the pool has capacity: keep it. Otherwise return the reason. */
     Admission onRequest(ByteString envelope) {
         Digest digest = Digest.of(envelope);
         if (dropsAsOvertaken(envelope, digest)) {
@@ -194,7 +203,7 @@ public final class Admitting {
         }
     }
 
-    /** A replica also forwards after its own STOP, because the others may go on in the regency. */
+    /** A replica also forwards after its own STOP, because the others may stay in the regency. */
     long nextWakeMicros() {
         boolean mayForward = state.takesPart() && state.regencies.isSynced() && !state.leads();
         return mayForward ? pool.forwardAtMicros(timeout.timeoutMicros()) : Long.MAX_VALUE;

@@ -43,7 +43,7 @@ final class Checkpoints {
         stabilise();
     }
 
-    /** Whether it knows the digest of its own state at a checkpoint that is not stable yet. */
+    /** Whether this replica knows the digest of its own state at a checkpoint that is not stable yet. */
     boolean hasReached(long sequence) {
         return ownStates.containsKey(sequence);
     }
@@ -56,8 +56,8 @@ final class Checkpoints {
     }
 
     /**
-     * On a new membership: sign the earlier checkpoints that are not stable. The seat's last incarnation may have signed
-     * none, and the log ends unless they get a quorum.
+     * On a new membership: sign the earlier checkpoints that are not stable. This replica's previous incarnation may
+     * have signed none, and the log cannot grow unless they get a quorum.
      */
     void signUnstable() {
         ImmutableSortedMap<Long, Digest> reached = ImmutableSortedMap.copyOfSorted(ownStates);
@@ -101,7 +101,7 @@ final class Checkpoints {
 
     private void count(Vote vote) {
         VoteBox box = votes.computeIfAbsent(vote.slot().sequence(), unused -> new VoteBox());
-        if (box.add(vote, 0).isPresent()) { // no equivocation: a replica that was repaired takes back what it said
+        if (box.add(vote, 0).isPresent()) { // This is no equivocation: a repaired replica replaces its earlier vote.
             box.remove(vote.replica());
             box.add(vote);
         }
@@ -114,7 +114,9 @@ final class Checkpoints {
         return !state.isEstablished() && ownStates.containsKey(sequence);
     }
 
-    /** A checkpoint that Q replicas have signed; it becomes stable here when this replica has executed as far. */
+    /**
+     * On a checkpoint that Q replicas have signed: keep it. It becomes stable here when this replica has reached it.
+     */
     private void proven(Certificate certificate) {
         if (certificate.sequence() > state.instances.stableSequence()
                 && proven.stream().noneMatch(known -> known.sequence() >= certificate.sequence())) {
@@ -143,7 +145,7 @@ final class Checkpoints {
             return;
         }
         if (own.isPresent()) {
-            state.setDiverged(false); // It has converged again without a state transfer.
+            state.setDiverged(false); // The replica has converged again without a state transfer.
         }
         state.retained.onStable(certificate, state.instances, state.nowMicros);
         state.instances.stabilise(certificate);
@@ -173,7 +175,7 @@ final class Checkpoints {
         stabilise();
     }
 
-    /** For peers that may have missed them. */
+    /** This replica's CHECKPOINTs that are not stable yet, for retransmission. */
     Iterable<Vote> ownVotes() {
         return votes.values().stream().flatMap(box -> box.of(state.me).stream()).toList();
     }

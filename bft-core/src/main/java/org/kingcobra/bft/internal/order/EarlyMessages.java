@@ -17,10 +17,10 @@ import org.kingcobra.bft.membership.Configuration;
  * Otherwise the group would pause until they are repeated. This is safe, because a link may delay any message.
  */
 final class EarlyMessages {
-    /** Room for each peer. Its oldest messages make room for newer ones. */
+    /** The capacity for each peer. Beyond it, the peer's oldest messages are dropped. */
     static final int PEER_BYTES_MAX = 256 << 10;
 
-    /** Encoded, because a decoded message may pin a much larger frame. */
+    /** One peer's messages. They are kept encoded, because a decoded message may pin a much larger frame. */
     private static final class Kept {
         final ArrayDeque<ByteString> messages = new ArrayDeque<>();
         long bytes;
@@ -45,7 +45,9 @@ final class EarlyMessages {
         }
     }
 
-    /** On a newer configuration: drop the messages of keys without a seat. They would count for their successors. */
+    /**
+     * On a newer configuration: drop the messages of replaced and removed keys. They would count for their successors.
+     */
     void forgetReplaced(Configuration before, Configuration newer) {
         byPeer.keySet()
                 .removeIf(replicaId ->

@@ -8,8 +8,8 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a step asks for, in order. A message after an awaited {@link Append} leaves once that record is on disk. A
- * CHECKPOINT waits for every earlier record (rule 10).
+ * An action that a step requests. Effects are performed in order. A message after an awaited {@link Append} leaves once
+ * that record is on disk. A CHECKPOINT waits for every earlier record (rule 10).
  */
 public sealed interface Effect {
     /** Whether others rely on this replica to remember all earlier decisions after a crash. */
@@ -17,26 +17,29 @@ public sealed interface Effect {
         return false;
     }
 
-    /** To one other replica; may get lost. */
+    /** Sends a message to one other replica. It may get lost. */
     record Send(int to, Message message) implements Effect {}
 
-    /** To all other replicas. */
+    /** Sends a message to all other replicas. */
     record Broadcast(Message message) implements Effect {
 
-        /** A quorum of CHECKPOINTs proves to a new leader that what led there needs no more proposals (rule 5). */
+        /**
+         * A quorum of CHECKPOINTs proves to a new leader that the sequences up to there need no more proposals (rule
+         * 5).
+         */
         @Override
         public boolean vouchesForDecisions() {
             return message instanceof Message.Checkpoint;
         }
     }
 
-    /** To the log. */
+    /** Appends a record to the log. */
     record Append(LogRecord entry) implements Effect {}
 
-    /** The next batch to be executed; answered by {@link Event.Executed}. */
+    /** Delivers the next batch for execution. The replica answers with {@link Event.Executed}. */
     record Deliver(Certificate decision, Batch batch) implements Effect {}
 
-    /** Others have cut their logs at this checkpoint, and this replica is not as far: it needs the state. */
+    /** Peers have cut their logs at this checkpoint, which this replica has not reached. It must fetch the state. */
     record Behind(Certificate checkpoint) implements Effect {}
 
     /**
@@ -48,7 +51,7 @@ public sealed interface Effect {
     /** This incarnation is no member yet: submit a REJOIN with its nonce (rule 11). */
     record Rejoin(Digest nonce) implements Effect {}
 
-    /** What is older than a checkpoint may go, from the log and from memory, once its state is on disk. */
+    /** The checkpoint is stable. Older data may be dropped from the log and from memory, once its state is on disk. */
     record Stable(Certificate checkpoint) implements Effect {}
 
     /** Proof that a replica is Byzantine. */

@@ -8,9 +8,9 @@ import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.Digest;
 
-/** What happens to a replica. */
+/** An input of the ordering protocol. */
 public sealed interface Event {
-    /** From an authenticated peer. */
+    /** A message from an authenticated peer. */
     record Received(int from, Message message) implements Event {}
 
     /**
@@ -21,7 +21,7 @@ public sealed interface Event {
      */
     record Executed(long sequence, Optional<Roster> nextRoster, List<EnvelopeWork> work) implements Event {}
 
-    /** The state after a sequence at which a checkpoint is due has this digest. That may become known when more was executed. */
+    /** The digest of this replica's state at a checkpoint. It may arrive after later batches were executed. */
     record Reached(long sequence, Digest state) implements Event {}
 
     /** No checkpoint was due at this multiple of K, which was executed last. */
@@ -30,15 +30,15 @@ public sealed interface Event {
     /**
      * The state is now that of a checkpoint.
      *
-     * @param roster the membership that decides what follows, by that state
-     * @param nextRoster the one after it, if that was ordered already
+     * @param roster the membership that decides the next sequence, according to that state
+     * @param nextRoster the following membership, if it is already ordered
      */
     record Restored(Certificate checkpoint, Roster roster, Optional<Roster> nextRoster) implements Event {}
 
-    /** Nobody of Q replicas has a newer checkpoint to give. */
+    /** Q replicas were polled, and none has a newer checkpoint. */
     record UpToDate() implements Event {}
 
-    /** The link to a peer was made anew: what was sent over the last one may be lost. */
+    /** The link to a peer was established again. Messages on the previous link may be lost. */
     record Linked(int peer) implements Event {}
 
     /** The link to a peer has closed. That is a hint that the peer has failed, until {@link Linked}. */
@@ -47,9 +47,9 @@ public sealed interface Event {
     /** The replica is about to stop. If it leads, it steps down. */
     record HandOver() implements Event {}
 
-    /** Nothing else waits to be handed over for now: a leader proposes what has come, in batches as full as they get. */
+    /** The inbox is empty for now. A leader proposes at this point, so that its batches are as full as possible. */
     record Settled() implements Event {}
 
-    /** The time that {@link OrderingReplica#nextWakeMicros()} named has come. */
+    /** The time from {@link OrderingReplica#nextWakeMicros()} has come. */
     record Tick() implements Event {}
 }

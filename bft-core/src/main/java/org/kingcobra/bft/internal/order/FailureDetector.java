@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Message;
 
 /**
- * PING, PONG and SUSPECT: when the group leaves its leader (docs/failover.md). A suspicion binds nobody, so a replica may
- * voice it early and be wrong. Only Q suspicions lead to STOP. Sources: the pre-vote of Ongaro, 2014, section 9.6; the
- * echo of Bracha, 1987; the growing timeout of Chandra and Toueg, JACM 1996.
+ * PING, PONG, SUSPECT and the leader timeout: they decide when the group leaves its leader (rule 7, docs/failover.md).
+ * A suspicion is no promise, so a replica may send it early and be wrong. Only Q suspicions lead to STOP. Sources: the
+ * pre-vote of Ongaro, 2014, section 9.6; the echo of Bracha, 1987; the growing timeout of Chandra and Toueg, JACM 1996.
  */
 final class FailureDetector {
     private static final long NEVER = Long.MAX_VALUE;
@@ -35,7 +35,7 @@ final class FailureDetector {
         /** The first PING of the latest series, until a PONG arrives. */
         long pingedMicros = NEVER;
 
-        /** Until then, another late PONG shows that the peer is slow. */
+        /** Until this time, another late PONG shows that the peer is slow. */
         long onNoticeUntilMicros = Long.MIN_VALUE;
 
         int doublings;
@@ -48,19 +48,19 @@ final class FailureDetector {
     private final LeaderTerm term;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
-    /** The last sign of life of the leader, or the last PING to it. */
+    /** The time of the leader's last PONG or executed batch, or of the last PING to it. */
     private long quietSinceMicros;
 
-    /** When the leader must have answered the current series of PINGs. */
+    /** The deadline for the leader's answer to the current series of PINGs. */
     private long pongDueMicros = NEVER;
 
-    /** Since when no regency has started. */
+    /** The start of the current leader change. */
     private long changingSinceMicros = NEVER;
 
     private long repeatMicros = Long.MIN_VALUE;
     private boolean wasLeaderLate;
 
-    /** Whether a client has turned to this replica since the leader's last sign of life, or the last PING. */
+    /** Whether a client has retried at this replica since {@link #quietSinceMicros}. */
     private boolean isPrompted;
 
     FailureDetector(OrderState state, LeaderTimeout timeout, LeaderChange leaderChange, LeaderTerm term) {
@@ -97,7 +97,10 @@ final class FailureDetector {
         isPrompted = false;
     }
 
-    /** On an envelope that went to the leader alone at first: its client has waited already, so the first PING does not. */
+    /**
+     * On an envelope that first went to the leader alone: send the first PING early, because the client has already
+     * waited.
+     */
     void onPrompt() {
         isPrompted = pongDueMicros == NEVER;
     }
@@ -181,7 +184,10 @@ final class FailureDetector {
         }
     }
 
-    /** A leader that hears a first SUSPECT is running again, and its PONG may be on the way. So it waits for more. */
+    /**
+     * A leader that receives a first SUSPECT is running again, and its PONG may be on the way. So it waits for a
+     * repeat.
+     */
     private boolean insists(int replicaId) {
         return state.regencies.hasLeft(replicaId)
                 || peer(replicaId)
@@ -285,7 +291,7 @@ final class FailureDetector {
                         || suspicion.executed() == state.instances.executed());
     }
 
-    /** Time by which this replica is late itself does not count against the leader, which may have stood still with it. */
+    /** This replica's own delay does not count against the leader, which may have been paused with it. */
     private void ping(long lateMicros) {
         int leader = state.regencies.leader();
         if (pongDueMicros == NEVER) {
@@ -327,7 +333,9 @@ final class FailureDetector {
                 .count();
     }
 
-    /** Other hints that have not helped for a whole leader timeout are ignored.  The doubling timeout takes over. */
+    /**
+     * Other hints are ignored once they have not helped for a whole leader timeout. The doubling timeout takes over.
+     */
     private boolean takesHints(long sinceMicros) {
         return isWatching() && !state.leads() && sinceMicros > state.nowMicros - state.settings.leaderTimeoutMicros();
     }

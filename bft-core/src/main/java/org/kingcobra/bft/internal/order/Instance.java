@@ -11,9 +11,15 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
-/** What a replica knows of one sequence. Only {@link Voting}  draws conclusions from it. */
+/**
+ * One consensus instance: the proposal, votes and decision of one sequence. The rules that act on it are in {@link
+ * Voting}.
+ */
 final class Instance {
-    /** A value that the leader of a regency stands for: by its own PROPOSE, or by a SYNC that everybody has computed. */
+    /**
+     * The leader's value in one regency. It comes from a PROPOSE, or from the choice that every replica computes from a
+     * SYNC.
+     */
     record Proposal(long regency, Digest digest, Optional<Vote> signed, Optional<Certificate> certified) {
         static Proposal byLeader(Vote vote) {
             return new Proposal(vote.slot().regency(), vote.digest(), Optional.of(vote), Optional.empty());
@@ -33,7 +39,10 @@ final class Instance {
     final VoteBox writes = new VoteBox();
     final VoteBox accepts = new VoteBox();
     private final TreeMap<Digest, Batch> batches = new TreeMap<>();
-    /** What this replica wrote in whichever regency: others may be bound to it and have nobody else to ask for its batch. */
+    /**
+     * The digests of this replica's WRITEs in all regencies. Peers may be locked on one, and have no other source for
+     * its batch.
+     */
     private final TreeSet<Digest> written = new TreeSet<>();
 
     private Optional<Proposal> proposal = Optional.empty();
@@ -62,7 +71,7 @@ final class Instance {
         return proposal.flatMap(Proposal::certified);
     }
 
-    /** A later regency's proposal takes the place of an earlier one's. */
+    /** Sets the proposal. That of a later regency replaces an earlier one. */
     void propose(Proposal made) {
         check(
                 proposal.isEmpty() || proposal.get().regency() < made.regency(),
@@ -83,12 +92,12 @@ final class Instance {
         batches.put(batch.digest(), batch);
     }
 
-    /** Of all batches that are held. */
+    /** The total size of the batches that this instance holds. */
     long bytes() {
         return batches.values().stream().mapToLong(Batch::bytes).sum();
     }
 
-    /** Whether the digest may still be asked for by or of this replica; other batches are not worth keeping. */
+    /** Whether the proposal, the lock or the decision has this digest. Other batches need not be kept. */
     boolean needs(Digest digest) {
         return proposal.filter(made -> made.digest().equals(digest)).isPresent()
                 || lock.filter(held -> held.digest().equals(digest)).isPresent()
@@ -103,12 +112,12 @@ final class Instance {
         return ownWrite.isPresent() && ownWrite.get().slot().regency() >= regency;
     }
 
-    /** Whether it wrote this value in any regency, so that its log has the batch. */
+    /** Whether this replica has sent a WRITE for the batch in any regency, so that its log holds the batch. */
     boolean hasWritten(Batch batch) {
         return written.contains(batch.digest());
     }
 
-    /** When this replica voted first, by its own clock; 0 for votes of an earlier run. */
+    /** The time of this replica's first vote, by its own clock; 0 for votes of an earlier run. */
     long votedMicros() {
         return votedMicros;
     }
@@ -128,8 +137,9 @@ final class Instance {
         written.add(write.digest());
     }
 
-    /** Another membership decides: of votes only this replica's own in that one count, or a later one count, which it
-     * may have cast in an earlier run, or before its state was set back.
+    /**
+     * On a new membership: drop all votes, except this replica's own in that membership or a later one. It may have
+     * cast those in an earlier run, or before its state was set back.
      */
     void reset(long membership) {
         proposal = Optional.empty();
@@ -142,7 +152,7 @@ final class Instance {
         ownAccept.ifPresent(accepts::add);
     }
 
-    /** A WRITE from before a restart. */
+    /** Restores a WRITE from before a restart. */
     void recallWrite(Vote write) {
         reset(write.slot().membership());
         if (!hasWrittenIn(write.slot().regency())) {
@@ -151,7 +161,7 @@ final class Instance {
         }
     }
 
-    /** An ACCEPT from before a restart, with its lock. */
+    /** Restores an ACCEPT from before a restart, with its lock. */
     void recallAccept(Vote accept, Certificate by) {
         reset(accept.slot().membership());
         if (!hasAcceptedIn(accept.slot().regency())) {
@@ -160,7 +170,7 @@ final class Instance {
         }
     }
 
-    /** The decision is in the log. */
+    /** Notes that the log holds the decision. */
     void logged() {
         logged = true;
     }

@@ -9,9 +9,12 @@ import java.util.TreeSet;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 
-/** The sequences between the stable checkpoint and the end of the log, and how far this replica is. */
+/**
+ * The consensus instances between the stable checkpoint and the end of the log, and this replica's progress through
+ * them.
+ */
 final class Instances {
-    /** Ascending, mostly without gaps. */
+    /** The instances are ascending by sequence, and mostly without gaps. */
     private final ArrayList<Instance> instances = new ArrayList<>();
 
     /** The executed multiples of K after the stable checkpoint at which no checkpoint was due. */
@@ -31,7 +34,7 @@ final class Instances {
         this.executed = stableSequence;
     }
 
-    /** The certificate of the stable checkpoint; none before the first, when the genesis stands for it. */
+    /** The certificate of the stable checkpoint; empty while the genesis is the only stable state. */
     Optional<Certificate> stable() {
         return stable;
     }
@@ -40,12 +43,12 @@ final class Instances {
         return stableSequence;
     }
 
-    /** Everything up to here was executed. */
+    /** The last executed sequence. */
     long executed() {
         return executed;
     }
 
-    /** Everything up to here was handed out to be executed. */
+    /** The last sequence that was delivered for execution. */
     long delivered() {
         return delivered;
     }
@@ -60,7 +63,7 @@ final class Instances {
         executed = sequence;
     }
 
-    /** Whether it is worth knowing anything of the sequence. */
+    /** Whether the sequence lies within the log: after the low watermark, and not after the high one. */
     boolean isOpen(long sequence) {
         return sequence > stableSequence() && sequence <= logEnd();
     }
@@ -70,7 +73,7 @@ final class Instances {
         return logEnd(deferred.size());
     }
 
-    /** Where the log would end if this replica had executed only so far. */
+    /** The end of the log at the time when this replica had executed only this sequence. */
     long logEndAfter(long sequence) {
         return logEnd(deferred.size() - deferred.tailSet(sequence, false).size());
     }
@@ -87,7 +90,10 @@ final class Instances {
         return deferred.contains(sequence);
     }
 
-    /** Whether this replica may vote for it: every voter has executed what lies a window before (rules 2 and 6). */
+    /**
+     * Whether this replica may vote for the sequence. A voter must have executed the sequence W before it (rules 2 and
+     * 6).
+     */
     boolean isInWindow(long sequence) {
         return isOpen(sequence) && sequence > executed && sequence <= executed + settings.window();
     }
@@ -105,14 +111,14 @@ final class Instances {
         return instances.get(index);
     }
 
-    /** Where the first instance is, or would be, that is not below the sequence. */
+    /** The index of the first instance that is not below the sequence, or the size of the list. */
     private int indexOf(long sequence) {
         if (instances.isEmpty() || sequence <= instances.get(0).sequence) {
             return 0;
         }
         long index = Math.min(sequence - instances.get(0).sequence, instances.size());
         while (instances.get((int) index - 1).sequence >= sequence) {
-            index--; // there is a gap
+            index--; // The list has a gap.
         }
         return (int) index;
     }
@@ -136,7 +142,7 @@ final class Instances {
         }
     }
 
-    /** The instance of something that was written down; none where the state covers it. */
+    /** The instance for a log record; empty if the state already covers its sequence. */
     Optional<Instance> remembered(long sequence) {
         return sequence <= executed ? Optional.empty() : Optional.of(make(sequence));
     }
@@ -147,18 +153,17 @@ final class Instances {
         return isThere ? Optional.of(instances.get(index)) : Optional.empty();
     }
 
-    /** How many there are. */
     int size() {
         return instances.size();
     }
 
-    /** Those with higher sequences, ascending; not to be added to meanwhile. */
+    /** A view of the instances with higher sequences, ascending. Adding an instance invalidates it. */
     List<Instance> after(long sequence) {
         int index = sequence == Long.MAX_VALUE ? instances.size() : indexOf(sequence + 1);
         return index == instances.size() ? List.of() : instances.subList(index, instances.size());
     }
 
-    /** Another membership decides what was not executed yet. */
+    /** On a new membership: reset the instances that are not executed yet. */
     void reset(long membership) {
         after(executed).forEach(instance -> instance.reset(membership));
     }

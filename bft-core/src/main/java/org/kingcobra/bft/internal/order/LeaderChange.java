@@ -32,7 +32,7 @@ final class LeaderChange {
         this.timeout = timeout;
     }
 
-    /** On a hand-over or a vacant seat: ask for the next regency. The leader of a regency that is passed over has no say. */
+    /** On a hand-over or a vacant leader: ask for the next regency. A regency that is passed over needs no STOP. */
     void suspectLeader() {
         if (!state.regencies.isPassingOver()) {
             sendStop(state.regencies.installed() + 1);
@@ -45,7 +45,10 @@ final class LeaderChange {
         suspectLeader();
     }
 
-    /** Asks for the installed regency, if a SYNC alone has led here. Peers without that SYNC may lack just this STOP. */
+    /**
+     * Sends STOP for the installed regency, if a SYNC alone has led here. Peers without that SYNC may lack just this
+     * STOP.
+     */
     void confirmRegency() {
         sendStop(state.regencies.installed());
     }
@@ -180,24 +183,30 @@ final class LeaderChange {
     }
 
     /** This replica's own certificate of the same statement. */
-    private Optional<Certificate> own(Certificate shown) {
-        Optional<Certificate> own = shown.kind() == SignedKind.CHECKPOINT
+    private Optional<Certificate> own(Certificate received) {
+        Optional<Certificate> own = received.kind() == SignedKind.CHECKPOINT
                 ? state.instances.stable().filter(stable -> stable.sequence() <= state.instances.executed())
-                : state.instances.find(shown.sequence()).flatMap(Instance::decision);
-        return own.filter(known -> known.slot().equals(shown.slot())
-                && known.digest().equals(shown.digest())
-                && state.membership.numbered(shown.slot().membership()).mayHaveMade(shown));
+                : state.instances.find(received.sequence()).flatMap(Instance::decision);
+        return own.filter(known -> known.slot().equals(received.slot())
+                && known.digest().equals(received.digest())
+                && state.membership.numbered(received.slot().membership()).mayHaveMade(received));
     }
 
-    /** A SYNC need not prove what this replica has a certificate of itself. Verifying it would prolong the pause. */
-    private boolean isKnown(Certificate shown) {
-        return own(shown).isPresent();
+    /**
+     * A SYNC need not prove a statement for which this replica holds its own certificate. Verifying it would prolong
+     * the pause.
+     */
+    private boolean isKnown(Certificate received) {
+        return own(received).isPresent();
     }
 
-    /** A leader passes STOPDATAs on to replicas that may know less. So it spares only certificates that contain its own. */
-    private boolean isContained(Certificate shown) {
-        return own(shown)
-                .filter(known -> shown.signatures()
+    /**
+     * A leader relays STOPDATAs to replicas that may know less. So it skips verification only if a certificate contains
+     * its own.
+     */
+    private boolean isContained(Certificate received) {
+        return own(received)
+                .filter(known -> received.signatures()
                         .entrySet()
                         .containsAll(known.signatures().entrySet()))
                 .isPresent();
@@ -218,8 +227,8 @@ final class LeaderChange {
     void onSync(Message.Sync sync) {
         Regencies regencies = state.regencies;
         long regency = sync.slot().regency();
-        boolean isNews = regency > regencies.installed() || (regency == regencies.installed() && !regencies.isSynced());
-        if (!state.require(isNews && regency >= regencies.stopped(), Refusal.OTHER_REGENCY) || !isWellFormed(sync)) {
+        boolean isNew = regency > regencies.installed() || (regency == regencies.installed() && !regencies.isSynced());
+        if (!state.require(isNew && regency >= regencies.stopped(), Refusal.OTHER_REGENCY) || !isWellFormed(sync)) {
             return;
         }
         List<StopDataBody> bodies = validBodies(sync.proofs());
@@ -262,7 +271,9 @@ final class LeaderChange {
         return bodies;
     }
 
-    /** Takes over the decisions that a STOPDATA proves. Its sender may be the only one who holds their certificates. */
+    /**
+     * Adopts the decisions that a STOPDATA proves. Its sender may be the only replica that holds their certificates.
+     */
     private void adopt(StopDataBody body) {
         for (Certificate decision : body.executed()) {
             if (state.instances.isOpen(decision.sequence())) {

@@ -22,10 +22,10 @@ final class LeaderTerm {
     private int leader;
     private long endMicros = NEVER;
 
-    /** How long the leader has to hand over. */
+    /** The time that the leader has for its hand-over. */
     private long graceMicros;
 
-    /** When this replica first had work at or after the end. It is set when a batch is executed. */
+    /** The time when this replica first had work at or after the end. It is set when a batch is executed. */
     private long overMicros = NEVER;
 
     private long blamedUntilMicros = Long.MIN_VALUE;
@@ -97,7 +97,7 @@ final class LeaderTerm {
         return endMicros != NEVER;
     }
 
-    /** Whether the leader has had its time. */
+    /** Whether the time of the term has run out. */
     boolean hasEnded() {
         return state.nowMicros >= endMicros;
     }
@@ -108,7 +108,7 @@ final class LeaderTerm {
     }
 
     /**
-     * When a leader that has not handed over is suspected.
+     * The time at which a leader that has not handed over is suspected.
      *
      * @param waitingSinceMicros since when this replica has work; {@link Long#MAX_VALUE} if it has none
      */

@@ -9,22 +9,22 @@ import java.util.OptionalLong;
 final class LeaderTimeout {
     private static final int DOUBLINGS_MAX = 6;
 
-    /** A timeout that is more than half used is halved only after so many timeouts. */
+    /** A timeout that is more than half used is halved only after this number of timeouts. */
     private static final int TIMEOUTS_BEFORE_A_TRY = 8;
 
     private final OrderSettings settings;
     private int doublings;
-    /** When the regency began, or the timeout was last halved. */
+    /** The time when the regency began, or the timeout was last halved. */
     private long sinceMicros;
 
-    /** When the timeout was last doubled or halved. */
+    /** The time when the timeout was last doubled or halved. */
     private long changedMicros;
 
     LeaderTimeout(OrderSettings settings) {
         this.settings = settings;
     }
 
-    /** A regency, a membership or this run begins. */
+    /** Restarts the timer, at the start of a regency, a membership or a run. */
     void reset(long nowMicros) {
         sinceMicros = nowMicros;
     }
@@ -60,12 +60,12 @@ final class LeaderTimeout {
         return settings.leaderTimeoutMicros() << doublings;
     }
 
-    /** When the leader is suspected, given since when the oldest envelope waits. */
+    /** The time at which the leader is suspected, given the start of the oldest wait. */
     long suspectAtMicros(long waitingSinceMicros) {
         return Math.max(waitingSinceMicros, sinceMicros) + timeoutMicros();
     }
 
-    /** When the regency is given up if it has not started. */
+    /** The time by which the regency must have started. */
     long startByMicros() {
         return sinceMicros + timeoutMicros();
     }

@@ -5,20 +5,22 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.function.Consumer;
 
 /**
- * What all replicas of a group agree on beforehand, and how long each waits.
+ * The parameters of the ordering protocol: limits that all replicas of a group share, and timeouts.
  *
  * @param window W: instances in flight (rule 6)
  * @param checkpointInterval K: checkpoints lie at multiples of this sequence (rule 13)
  * @param batchEnvelopesMax the most envelopes in a batch
  * @param batchBytesMax the most bytes of envelopes in a batch, unless it holds a single one
- * @param pendingEnvelopesMax envelopes that may wait at one replica
- * @param leaderTimeoutMicros how long an envelope waits before its leader is suspected; doubles with each try in vain
- * @param statusMicros how often a replica with unfinished work tells where it stands
- * @param idleStatusMicros how often one without does
- * @param shortcuts what saves signature checks and bytes while all goes well
+ * @param pendingEnvelopesMax the most pending envelopes at one replica
+ * @param leaderTimeoutMicros how long a request may be pending before the leader is suspected; doubles after each late
+ *     leader
+ * @param statusMicros the period of STATUS messages at a replica with unfinished work
+ * @param idleStatusMicros the period of STATUS messages at an idle replica
+ * @param shortcuts the optimisations that save signature checks and bytes in the normal case
  * @param pingTimeoutMicros how long a leader may leave a PING unanswered (docs/failover.md)
- * @param deferralBytesMax D: no checkpoint is deferred once the log has grown by so many bytes since the last one
- * @param termMicros how long a leader serves before it hands over, or the current leader timeout if that is longer (rule 22)
+ * @param deferralBytesMax D: no checkpoint is deferred once the log has grown by this size since the last one
+ * @param termMicros how long a leader serves before it hands over, or the current leader timeout if that is longer
+ *     (rule 22)
  */
 public record OrderSettings(
         int window,
@@ -84,7 +86,7 @@ public record OrderSettings(
                 checkpointInterval);
         checkArgument(batchEnvelopesMax >= 1, "expected batches of at least 1 envelope, got %s", batchEnvelopesMax);
         checkArgument(batchBytesMax >= 1, "expected batches of at least 1 byte, got %s", batchBytesMax);
-        checkArgument(pendingEnvelopesMax >= 1, "expected room for at least 1 envelope, got %s", pendingEnvelopesMax);
+        checkArgument(pendingEnvelopesMax >= 1, "expected a pool of at least 1 envelope, got %s", pendingEnvelopesMax);
         checkArgument(
                 leaderTimeoutMicros >= 1, "expected a leader timeout of at least 1 us, got %s", leaderTimeoutMicros);
         checkArgument(pingTimeoutMicros >= 1, "expected a ping timeout of at least 1 us, got %s", pingTimeoutMicros);
@@ -108,7 +110,7 @@ public record OrderSettings(
         return LEADER_TIMEOUTS_PER_TERM * leaderTimeoutMicros;
     }
 
-    /** With another window W and checkpoint interval K. */
+    /** Returns a copy with another window W and checkpoint interval K. */
     public OrderSettings withWindow(int instances, int interval) {
         return changed(draft -> {
             draft.window = instances;
@@ -127,7 +129,10 @@ public record OrderSettings(
         return changed(draft -> draft.pendingEnvelopesMax = envelopes);
     }
 
-    /** With another leader timeout and other status periods. The ping timeout and the term follow the leader timeout. */
+    /**
+     * Returns a copy with another leader timeout and other status periods. The ping timeout and the term follow the
+     * leader timeout.
+     */
     public OrderSettings withTimersMicros(long leaderTimeout, long status, long idleStatus) {
         return changed(draft -> {
             draft.leaderTimeoutMicros = leaderTimeout;

@@ -28,7 +28,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** What one replica's protocol consists of; shared by all handlers. */
+/** The state of one replica's ordering protocol, which all its rules share. */
 final class OrderState {
     final int me;
     final OrderSettings settings;
@@ -84,7 +84,10 @@ final class OrderState {
         return configuration.votes(me) && configuration.replicaIdOf(identity.id()) == me;
     }
 
-    /** Whether it voted in the last configuration and does not in this one. Lagging peers may still need it (rule 17). */
+    /**
+     * Whether this replica voted in the last configuration and does not in this one. Lagging peers may still need it
+     * (rule 17).
+     */
     private boolean isLeaving() {
         return !isVoter
                 && membership
@@ -94,7 +97,7 @@ final class OrderState {
                         .isPresent();
     }
 
-    /** Whether it signs the checkpoint at a sequence: only the voters of that sequence do. */
+    /** Whether this replica signs the checkpoint at a sequence. Only the voters of that sequence do. */
     boolean signsCheckpoint(long sequence) {
         return (takesPart() || isLeaving())
                 && votesIn(membership.numbered(membershipOf(sequence)).configuration());
@@ -111,14 +114,17 @@ final class OrderState {
         return instances.stableSequence() >= firstCheckpoint();
     }
 
-    /** Whether its key has the seat. The first incarnation under a new key waits until it {@link #isEstablished}. */
+    /**
+     * Whether this replica's key holds its id. The first incarnation under a new key waits until it {@link
+     * #isEstablished}.
+     */
     boolean mayRejoin() {
         return membership.chain().newest().replicaIdOf(identity.id()) == me
                 && membership.isOf(identity.id())
                 && (!roster.holds(me, Roster.VACANT) || isEstablished());
     }
 
-    /** Whether the leader's seat has no holder yet, or goes to another key. Its links are then closed. */
+    /** Whether the leader has not joined yet, or its id passes to another key. Its links are then closed. */
     boolean isLeaderVacant() {
         int leader = regencies.leader();
         return roster.holds(leader, Roster.VACANT)
@@ -136,8 +142,9 @@ final class OrderState {
     }
 
     /**
-     * Whether it takes part, and has never entered a later membership. It has dropped its locks and promises of earlier ones. A state
-     * from the other branch of a fork can lead back there, and its votes would then convict it (rule 18).
+     * Whether this replica takes part, and has never entered a later membership. On entering one, it drops its earlier
+     * locks and promises. A state from the other branch of a fork can lead it back, and its votes there would convict
+     * it (rule 18).
      */
     boolean mayVote() {
         return takesPart() && !past.hasLeft(membership.id());
@@ -149,7 +156,7 @@ final class OrderState {
                 || nextRoster.filter(next -> next.holds(me, incarnation)).isPresent();
     }
 
-    /** Whether its key is a standby's, and the roster holds this incarnation. */
+    /** Whether this replica's key is a standby's, and the roster holds this incarnation. */
     boolean isStandby() {
         Configuration current = membership.configuration();
         return current.isStandby(me) && current.replicaIdOf(identity.id()) == me && roster.holds(me, incarnation);
@@ -164,13 +171,13 @@ final class OrderState {
         return nextRoster.map(next -> next.firstSequence() - 1);
     }
 
-    /** Which membership decides a sequence, as far as this replica knows. */
+    /** The membership that decides a sequence, as far as this replica knows. */
     long membershipOf(long sequence) {
         Map.Entry<Long, Long> term = firstSequences.floorEntry(sequence);
         return term == null ? membership.id() : term.getValue();
     }
 
-    /** Whether this replica may propose and vote for it now, under the membership that decides next. */
+    /** Whether this replica may now propose and vote for the sequence, under the current membership. */
     boolean isInWindow(long sequence) {
         return !diverged
                 && mayVote()
@@ -178,7 +185,7 @@ final class OrderState {
                 && (nextRoster.isEmpty() || sequence < nextRoster.get().firstSequence());
     }
 
-    /** Whether the leader of the installed regency may propose something for it that is still of use. */
+    /** Whether the leader of the installed regency may still make a useful proposal for the sequence. */
     boolean isToBeProposed(long sequence) {
         return regencies.isSynced()
                 && sequence > regencies.lastChosen()
@@ -191,8 +198,8 @@ final class OrderState {
         return diverged;
     }
 
-    void setDiverged(boolean isSo) {
-        diverged = isSo;
+    void setDiverged(boolean isDiverged) {
+        diverged = isDiverged;
     }
 
     Optional<ReadMark> readMark() {
@@ -210,7 +217,10 @@ final class OrderState {
         return accepted;
     }
 
-    /** Since when it waits for an envelope, for a sequence that it has voted on, or for the end of a membership. */
+    /**
+     * The start of this replica's longest wait: for a request, for a sequence that it has voted on, or for the end of a
+     * membership.
+     */
     OptionalLong waitingSinceMicros() {
         long since = pool.waitingSinceMicros().orElse(Long.MAX_VALUE);
         for (Instance instance : instances.after(instances.executed())) {
@@ -221,7 +231,7 @@ final class OrderState {
         return since == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(since);
     }
 
-    /** A command that was executed has ordered another membership. */
+    /** On an executed command that has ordered another membership: remember it as the next one. */
     void follow(Roster next) {
         check(
                 Membership.countOf(next.membership()) == Membership.countOf(roster.membership()) + 1,
@@ -232,7 +242,7 @@ final class OrderState {
         changeSinceMicros = nowMicros;
     }
 
-    /** Whether the next membership decides what follows; if so, it is the current one from now on. */
+    /** Enters the next membership if it decides the next sequence, and returns whether it did. */
     boolean enterNextMembership() {
         boolean isOver = nextRoster
                 .filter(next -> next.firstSequence() == instances.executed() + 1)
@@ -243,7 +253,7 @@ final class OrderState {
         return isOver;
     }
 
-    /** The memberships are those of a state that this replica was given. */
+    /** Adopts these memberships. A new current membership resets the regencies, the open instances and the pool. */
     void settle(Roster current, Optional<Roster> next) {
         boolean isOther = current.membership() != roster.membership();
         roster = current;
@@ -258,13 +268,16 @@ final class OrderState {
             pool.reset();
             accused.clear();
             if (takesPart() || past.hasAny()) {
-                emit(new Effect.Append(
-                        new LogRecord.Entered(slot(0)))); // after the decisions or the state that have led here
+                emit(new Effect.Append(new LogRecord.Entered(
+                        slot(0)))); // The record follows the decisions or the state that led here.
             }
         }
     }
 
-    /** A state that this replica is given is of this checkpoint or of a later one, so no earlier membership comes back. */
+    /**
+     * Forgets the memberships before a stable checkpoint. Any transferred state is at least as new, so they cannot
+     * return.
+     */
     void forgetBefore(Certificate checkpoint) {
         past.forgetBefore(checkpoint.slot().membership());
         Optional.ofNullable(firstSequences.floorKey(checkpoint.sequence()))
@@ -297,7 +310,7 @@ final class OrderState {
     Vote sign(SignedKind kind, Slot slot, Digest digest) {
         check(
                 takesPart() || (kind == SignedKind.CHECKPOINT && isLeaving()),
-                "an incarnation that takes no part signs %s",
+                "an incarnation outside the roster must not sign %s",
                 kind);
         return membership.sign(me, identity, kind, slot, digest);
     }
@@ -306,22 +319,25 @@ final class OrderState {
         return takesPart() && regencies.leader() == me;
     }
 
-    /** Logs that it leads, before its first PROPOSE or SYNC. After a restart it must not lead this regency again. */
+    /**
+     * Logs that this replica leads, before its first PROPOSE or SYNC. After a restart it must not lead this regency
+     * again.
+     */
     void beginToLead() {
         if (regencies.beginToLead()) {
             emit(new Effect.Append(new LogRecord.Led(slot(0))));
         }
     }
 
-    /** A later regency is the current one from now on; it starts with its SYNC. */
+    /** Installs a later regency. It starts when its SYNC arrives. */
     void install(long regency) {
         regencies.install(regency);
         pool.reset();
     }
 
     /**
-     * Logs the regency that a SYNC has started. After a restart it must not vote in a lower one. The SYNC is logged each time, because
-     * a faulty leader may send another one after a restart.
+     * Logs the regency that a SYNC has started. After a restart this replica must not vote in a lower one. Every SYNC
+     * is logged, because a faulty leader may send another one after a restart.
      */
     void enter(Message.Sync sync) {
         if (takesPart()) {

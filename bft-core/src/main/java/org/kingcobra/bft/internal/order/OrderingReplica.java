@@ -21,8 +21,8 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * One replica's ordering protocol: {@code step(event) -> effects}. Equal events at equal times give equal effects, bit for bit,
- * in a simulation and in production. One thread at a time.
+ * One replica's ordering protocol: {@code step(event) -> effects}. Equal events at equal times give equal effects, in a
+ * simulation and in production. This class is not thread-safe.
  */
 public final class OrderingReplica {
     private final OrderState state;
@@ -38,7 +38,7 @@ public final class OrderingReplica {
 
     private final FailureDetector detector;
     private final EarlyMessages early;
-    private boolean isAwake;
+    private boolean hasStarted;
     /** Whether this incarnation has the newest state, so that it may ask to rejoin (rule 11). */
     private boolean mayRejoin;
 
@@ -50,7 +50,7 @@ public final class OrderingReplica {
     /** A planned stop has begun, so this replica passes on each turn that it gets. */
     private boolean isStopping;
 
-    /** A replica with what it brings along. */
+    /** Starts from the checkpoint and the log records of an incarnation. */
     public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
         state = new OrderState(replica, settings, validation, incarnation);
         timeout = new LeaderTimeout(settings);
@@ -66,7 +66,7 @@ public final class OrderingReplica {
     }
 
     /**
-     * What follows from one event.
+     * Handles one event, and returns its effects in order.
      *
      * @param nowMicros this replica's monotonic clock
      */
@@ -198,7 +198,7 @@ public final class OrderingReplica {
         }
     }
 
-    /** On a regency that was installed or has started: do at once what would otherwise wait for the status timer. */
+    /** On a regency that was installed or has started: act at once, without waiting for the status timer. */
     private void followRegency() {
         followed = Optional.of(regency());
         wasSynced = state.regencies.isSynced();
@@ -220,7 +220,9 @@ public final class OrderingReplica {
         }
     }
 
-    /** A client brings an envelope. Nothing follows from that but an answer, until the leader's turn comes. */
+    /**
+     * Offers a client's envelope to the pool. This has no effects: a leader proposes on the next {@link Event.Settled}.
+     */
     public Admission submit(ByteString envelope, long nowMicros) {
         beginAt(nowMicros);
         if (!state.leads() && Routing.of(envelope).filter(Routing::isToLeader).isPresent()) {
@@ -229,21 +231,21 @@ public final class OrderingReplica {
         return admitting.onRequest(envelope);
     }
 
-    /** Why the message of the last {@link Event.Received} was not used. Empty if it was. */
+    /** The reason why the message of the last {@link Event.Received} was refused; empty if it was used. */
     public Optional<Refusal> refusal() {
         return state.refusal;
     }
 
     private void beginAt(long nowMicros) {
         state.nowMicros = nowMicros;
-        if (!isAwake) {
-            wakeUp();
+        if (!hasStarted) {
+            start();
         }
     }
 
-    /** Before anything else in this run: a leader that led in an earlier one steps down (rule 10). */
-    private void wakeUp() {
-        isAwake = true;
+    /** Runs before the first event. A replica that led this regency before its restart steps down (rule 10). */
+    private void start() {
+        hasStarted = true;
         state.progressed();
         timeout.reset(state.nowMicros);
         stepDownIfLedBefore();
@@ -255,7 +257,7 @@ public final class OrderingReplica {
         }
     }
 
-    /** When it wants a {@link Event.Tick}, by its own clock, unless something else happens before. */
+    /** The time of the next {@link Event.Tick}, by this replica's clock. Each step may change it. */
     public long nextWakeMicros() {
         OptionalLong waiting = state.waitingSinceMicros();
         return Math.min(
@@ -263,7 +265,7 @@ public final class OrderingReplica {
                 Math.min(admitting.nextWakeMicros(), voting.nextWakeMicros()));
     }
 
-    /** Where it stands, for reports. */
+    /** A summary of the replica's progress, for reports. */
     @Override
     public String toString() {
         Regencies regencies = state.regencies;
@@ -285,7 +287,7 @@ public final class OrderingReplica {
         state.progressed();
         done.nextRoster().ifPresent(state::follow);
         if (state.enterNextMembership()) {
-            mayRejoin = true; // It has executed the change, so it knows the roster.
+            mayRejoin = true; // The replica has executed the change, so it knows the roster.
             timeout.reset(state.nowMicros);
             stepDownIfLedBefore();
             checkpoints.signUnstable();
@@ -300,7 +302,7 @@ public final class OrderingReplica {
             state.instances.restore(checkpoint);
             state.settle(done.roster(), done.nextRoster());
             admitting.forgetSpent();
-            state.pool.reset(); // what this replica proposed may have found no room
+            state.pool.reset(); // Its proposals may have left envelopes unfinished.
             timeout.reset(state.nowMicros);
             checkpoints.onRestored(checkpoint);
             retransmission.onRestored();
@@ -308,7 +310,7 @@ public final class OrderingReplica {
         }
     }
 
-    /** How far this replica has voted and executed, for the answer to a fast read; nothing where it must not answer. */
+    /** The mark for the answer to a fast read; empty while this replica must not answer. */
     public Optional<ReadMark> readMark() {
         return state.readMark();
     }
@@ -318,22 +320,22 @@ public final class OrderingReplica {
         return state.slot(0);
     }
 
-    /** The id of the replica that leads now, or is about to, as far as this one knows. */
+    /** The id of the current or incoming leader, as far as this replica knows. */
     public int leader() {
         return state.membership.leader(state.regencies.current());
     }
 
-    /** How many terms have ended in this run without a suspicion of a fault: on time, or by a planned stop. */
+    /** The number of terms in this run that ended on time or by a planned stop, without a suspicion of a fault. */
     public long completedTerms() {
         return term.completed();
     }
 
-    /** How many leaders were left in this run because this replica suspected them of a fault. */
+    /** The number of leaders in this run that were replaced while this replica suspected them of a fault. */
     public long replacedLeaders() {
         return term.replaced();
     }
 
-    /** Whether it takes part and would keep a proposal for the sequence by the leader of its regency, having none. */
+    /** Whether this replica has no proposal for the sequence, and would keep one from its current leader. */
     public boolean keepsProposal(long sequence) {
         return state.takesPart()
                 && state.instances.isOpen(sequence)
@@ -345,7 +347,10 @@ public final class OrderingReplica {
         return state.instances.find(sequence).flatMap(instance -> instance.proposal(state.regencies.installed()));
     }
 
-    /** Whether it would judge it at once, too: it may vote on it, and has neither voted nor seen a decision. */
+    /**
+     * Whether this replica would also validate that proposal at once: it may vote, and has neither voted nor seen a
+     * decision.
+     */
     public boolean judgesProposal(long sequence) {
         long regency = state.regencies.installed();
         return keepsProposal(sequence)
@@ -391,37 +396,37 @@ public final class OrderingReplica {
         return state.instances.find(sequence).flatMap(Instance::asDecided).or(() -> state.retained.decision(sequence));
     }
 
-    /** The highest sequence that it has executed, or sent an ACCEPT for. */
+    /** The highest sequence that this replica has executed, or sent an ACCEPT for. */
     public long lastAccepted() {
         return state.lastAccepted();
     }
 
-    /** Envelopes that wait for their order. */
+    /** The number of envelopes in the pool. */
     public int pendingEnvelopes() {
         return state.pool.size();
     }
 
-    /** Sequences of which it keeps anything. */
+    /** The number of consensus instances in memory. */
     public int openSequences() {
         return state.instances.size();
     }
 
-    /** Everything up to here was executed. */
+    /** The last executed sequence. */
     public long executed() {
         return state.instances.executed();
     }
 
-    /** Nothing up to here is kept any more. */
+    /** The sequence of the stable checkpoint, where the log is cut. */
     public long stableSequence() {
         return state.instances.stableSequence();
     }
 
-    /** The last sequence of which it keeps votes and decisions. */
+    /** The last sequence for which this replica keeps votes and decisions. */
     public long logEnd() {
         return state.instances.logEnd();
     }
 
-    /** Whether its state has turned out to be wrong and was not replaced yet. */
+    /** Whether this replica's state differs from a certified one, and is not replaced yet. */
     public boolean isDiverged() {
         return state.isDiverged();
     }
@@ -431,12 +436,12 @@ public final class OrderingReplica {
         return state.takesPart();
     }
 
-    /** Whether it is a standby with a sound state, and could vote as the incarnation that it is. */
+    /** Whether this replica is a standby with a sound state, and its incarnation could vote. */
     public boolean isStandingBy() {
         return state.isStandby() && !state.isDiverged();
     }
 
-    /** Whether the group goes on without this replica as well as it can: another one leads, or none could. */
+    /** Whether this replica can stop without causing a leader change: another replica leads, or no other could. */
     public boolean hasHandedOver() {
         return state.membership.size().f() == 0
                 || !state.takesPart()
@@ -449,10 +454,10 @@ public final class OrderingReplica {
     }
 
     /**
-     * Who a replica is.
+     * The identity of a replica.
      *
-     * @param membership the group's first, from its genesis
-     * @param replicaId where in the membership it sits, from 0
+     * @param membership the group's first membership, from its genesis
+     * @param replicaId its id in the membership, from 0
      */
     public record Replica(Membership membership, int replicaId, Identity identity) {}
 }

@@ -17,17 +17,17 @@ final class PastVotes {
 
     private long newestMembership = -1;
 
-    /** Whether it has voted in any membership, or entered one. */
+    /** Whether this incarnation has voted in any membership, or entered one. */
     boolean hasAny() {
         return newestMembership >= 0;
     }
 
-    /** Whether it has entered a later membership than this one. */
+    /** Whether this incarnation has entered a later membership than this one. */
     boolean hasLeft(long membership) {
         return newestMembership > membership;
     }
 
-    /** Of memberships that it never votes in again. */
+    /** Forgets the promises of earlier memberships, in which this incarnation never votes again. */
     void forgetBefore(long membership) {
         stops.headMap(membership).clear();
         regencies.headMap(membership).clear();
@@ -38,7 +38,7 @@ final class PastVotes {
         return Optional.ofNullable(stops.get(membership));
     }
 
-    /** The highest regency that it was in. */
+    /** The highest regency that this incarnation has entered. */
     long regency(long membership) {
         return regencies.getOrDefault(membership, 0L);
     }

@@ -2,42 +2,42 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.TreeMap;
 
-/** How much a peer is given in answers in a period, so that nobody keeps a replica busy with them. */
+/** Limits the answers that each peer gets in a period, so that no peer can keep a replica busy with requests. */
 public final class PeerRateLimit {
-    private static final class Spent {
+    private static final class Usage {
         long sinceMicros;
         long amount;
-        boolean wasForgiven;
+        boolean wasReset;
     }
 
     private final long amountMax;
     private final long periodMicros;
-    private final TreeMap<Integer, Spent> byPeer = new TreeMap<>();
+    private final TreeMap<Integer, Usage> byPeer = new TreeMap<>();
 
     public PeerRateLimit(long amountMax, long periodMicros) {
         this.amountMax = amountMax;
         this.periodMicros = periodMicros;
     }
 
-    /** Forgets what the peer was given in this period, but only once: the peer may be able to cause this. */
+    /** Resets the peer's usage, at most once a period, because the peer may be able to trigger this call. */
     void forget(int peer) {
-        Spent spent = byPeer.get(peer);
-        if (spent != null && !spent.wasForgiven) {
-            spent.wasForgiven = true;
-            spent.amount = 0;
+        Usage usage = byPeer.get(peer);
+        if (usage != null && !usage.wasReset) {
+            usage.wasReset = true;
+            usage.amount = 0;
         }
     }
 
-    /** Whether an answer is due to the peer: as long as those before it were less than it is allowed. */
+    /** Charges the amount and returns true, unless the peer has already reached its limit in this period. */
     public boolean take(int peer, long amount, long nowMicros) {
-        Spent spent = byPeer.get(peer);
-        if (spent == null || nowMicros - spent.sinceMicros >= periodMicros) {
-            spent = new Spent();
-            spent.sinceMicros = nowMicros;
-            byPeer.put(peer, spent);
+        Usage usage = byPeer.get(peer);
+        if (usage == null || nowMicros - usage.sinceMicros >= periodMicros) {
+            usage = new Usage();
+            usage.sinceMicros = nowMicros;
+            byPeer.put(peer, usage);
         }
-        boolean isDue = spent.amount < amountMax;
-        spent.amount += isDue ? amount : 0;
-        return isDue;
+        boolean isAllowed = usage.amount < amountMax;
+        usage.amount += isAllowed ? amount : 0;
+        return isAllowed;
     }
 }

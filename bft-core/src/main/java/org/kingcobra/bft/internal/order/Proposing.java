@@ -15,7 +15,10 @@ import org.kingcobra.bft.internal.order.Instance.Proposal;
  * Bessani, EDCC 2012, normal phase; the window is from Castro and Liskov, OSDI 1999, section 4.2.
  */
 final class Proposing {
-    /** Bytes of proposals beyond the window that are kept. The replica fetches the others when their turn comes. */
+    /**
+     * The most bytes of proposals beyond the window that are kept. The replica fetches the others when their turn
+     * comes.
+     */
     static final long AHEAD_BYTES_MAX = 64L << 20;
 
     private final OrderState state;

@@ -13,7 +13,9 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Message.SignedStopData;
 import org.kingcobra.bft.internal.message.Vote;
 
-/** Which regency is installed, which are asked for, and whether the installed one has started. */
+/**
+ * The regencies of one membership: the installed one, whether it has started, and those that replicas have asked for.
+ */
 final class Regencies {
     private final Membership membership;
     private final TreeMap<Integer, Vote> stops = new TreeMap<>();
@@ -44,7 +46,9 @@ final class Regencies {
         ownStop.ifPresent(this::addStop);
     }
 
-    /** The regencies of the next membership. They continue where these have got to, unless the log knows better (rule 22). */
+    /**
+     * The regencies of the next membership. They continue from these, unless the log holds a later regency (rule 22).
+     */
     Regencies continuedIn(Membership next) {
         Regencies continued = new Regencies(next, past);
         if (next.id() > membership.id() && continued.installed == 0) {
@@ -58,12 +62,12 @@ final class Regencies {
         return carried;
     }
 
-    /** The others have not followed within a leader timeout. */
+    /** Drops the carried regency, because the others have not followed within a leader timeout. */
     void forgetCarried() {
         carried = 0;
     }
 
-    /** Whether it passes over regency 0 of a new membership, because the turn belongs to a later regency. */
+    /** Whether this replica passes over regency 0 of a new membership, because the turn belongs to a later regency. */
     boolean isPassingOver() {
         return installed == 0 && carried > 0;
     }
@@ -100,13 +104,17 @@ final class Regencies {
     }
 
     /**
-     * Whether this replica may propose and sync where it leads: not in a regency that an earlier run has led (rule 10).
+     * Whether this replica may send PROPOSE and SYNC as leader. It must not in a regency that it led before a restart
+     * (rule 10).
      */
     boolean mayLead() {
         return leads || !past.hasLed(membership.id(), installed);
     }
 
-    /** It is about to propose or sync in the installed regency; whether that is for the first time. */
+    /**
+     * Notes that this replica is about to send PROPOSE or SYNC. Returns whether that is its first in the installed
+     * regency.
+     */
     boolean beginToLead() {
         boolean isFirst = !leads;
         leads = true;
@@ -128,7 +136,7 @@ final class Regencies {
         stops.merge(
                 stop.replica(),
                 stop,
-                (old, news) -> old.slot().regency() >= news.slot().regency() ? old : news);
+                (old, added) -> old.slot().regency() >= added.slot().regency() ? old : added);
     }
 
     /** Whether the replica has asked for a later regency than the installed one. */
@@ -148,7 +156,7 @@ final class Regencies {
         addStop(own);
     }
 
-    /** The highest regency that so many replicas, or more, ask for, or go beyond. */
+    /** The highest regency that at least this number of replicas have asked for, or gone beyond. */
     long askedForBy(int replicas) {
         if (stops.size() < replicas) {
             return 0;
@@ -178,13 +186,18 @@ final class Regencies {
         heard.add(replica);
     }
 
-    /** Takes a valid STOPDATA for the installed regency, and what its sender has executed; the first of each replica counts. */
+    /**
+     * Adds a valid STOPDATA for the installed regency, with its sender's executed sequence. The first of each replica
+     * counts.
+     */
     void addStopData(SignedStopData data, long executed) {
         stopData.putIfAbsent(data.replica(), data);
         executedByOthers = Math.max(executedByOthers, executed);
     }
 
-    /** The highest sequence that the sender of any such STOPDATA has executed: the regency will choose nothing up to there. */
+    /**
+     * The highest sequence that any sender of these STOPDATAs has executed. The regency chooses no value up to there.
+     */
     long executedByOthers() {
         return executedByOthers;
     }

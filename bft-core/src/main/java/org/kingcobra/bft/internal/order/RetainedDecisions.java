@@ -14,13 +14,16 @@ import org.kingcobra.bft.internal.message.Message;
  * raise.
  */
 final class RetainedDecisions {
-    /** After a peer's last request, decisions are kept for so many leader timeouts. It is silent while it installs a state. */
+    /**
+     * Decisions are kept for this number of leader timeouts after a peer's last request. The peer is silent while it
+     * installs a state.
+     */
     private static final int TIMEOUTS_KEPT = 15;
 
-    /** What a signature or an envelope takes in memory besides the bytes of the batch, rounded up. */
+    /** The memory of a signature or an envelope besides the bytes of the batch, rounded up. */
     private static final int PART_BYTES = 256;
 
-    /** However small the state is, there is room for so many full batches. */
+    /** The least capacity in full batches, however small the state is. */
     private static final long BATCHES_MIN = 2;
 
     private final OrderSettings settings;
@@ -43,7 +46,7 @@ final class RetainedDecisions {
         stateBytes = size;
     }
 
-    /** To be called before the log is cut at the checkpoint. */
+    /** On a stable checkpoint, before the log is cut: retain the decisions up to it, if a peer needs them. */
     void onStable(Certificate checkpoint, Instances instances, long nowMicros) {
         boolean isWanted = nowMicros < wantedUntilMicros;
         for (long sequence = instances.stableSequence() + 1;

@@ -14,12 +14,12 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * STATUS, FETCH and DECIDED: a replica gets what it has missed, so no message has to arrive at the first try (rules 7
+ * STATUS, FETCH and DECIDED: peers resend the messages that a replica has missed, so any message may get lost (rules 7
  * and 8). Source: Castro and Liskov, TOCS 2002, retransmission. Whole states have a protocol of their own.
  */
 final class Retransmission {
 
-    /** The most decisions in one answer. A peer catches up only if that exceeds what the group decides in a status period. */
+    /** The most decisions in one answer. A peer catches up only if the group decides fewer in a status period. */
     private static final int DECISIONS_PER_ANSWER = 512;
 
     /** Status periods until a peer without progress gets the same decisions again. */
@@ -46,7 +46,7 @@ final class Retransmission {
      * The decisions that a peer was sent, and since when.
      *
      * @param isPart whether more remain; the next answer then continues even if the peer makes progress
-     * @param share of a full answer that the last one took, by its decisions or its bytes, in 512ths
+     * @param share the fraction of a full answer that the last one took, by its decisions or its bytes, in 512ths
      */
     private record Pushed(long upTo, long sinceMicros, boolean isPart, long share) {}
 
@@ -72,7 +72,7 @@ final class Retransmission {
         fetchMissing(isStalled);
     }
 
-    /** When the status timer fires next. Its period is shorter while this replica has unfinished work. */
+    /** The time at which the status timer fires next. Its period is shorter while this replica has unfinished work. */
     long nextWakeMicros(OptionalLong waiting) {
         boolean isBusy = waiting.isPresent()
                 || !state.isMember()
@@ -191,8 +191,9 @@ final class Retransmission {
     }
 
     /**
-     * On STATUS, if the peer has made no progress since its last one: repeat what it lacks. A busy peer gets no repeats,
-     * because they would only lengthen its queue. A peer in an earlier membership cannot use votes, so it gets decisions.
+     * On STATUS, if the peer has made no progress since its last one: resend the messages that it lacks. A busy peer
+     * gets no repeats, because they would only lengthen its queue. A peer in an earlier membership cannot use votes, so
+     * it gets decisions.
      */
     void onStatus(int from, Message.Status status) {
         if (!state.require(answers.take(from, 1, state.nowMicros) || mayContinue(from, status), Refusal.OVER_LIMIT)) {
@@ -200,7 +201,7 @@ final class Retransmission {
         }
         Message.Status before = latest.put(from, status);
         boolean isStalled = before == null || status.executed() <= before.executed();
-        if (!isStalled) { // What was sent is arriving, so it is not sent again.
+        if (!isStalled) { // The decisions are arriving, so they are not sent again.
             pushed.computeIfPresent(
                     from, (peer, last) -> new Pushed(last.upTo(), state.nowMicros, last.isPart(), last.share()));
         }
@@ -249,7 +250,7 @@ final class Retransmission {
         // With that certificate, the peer has deferred every checkpoint after its stable one.
         long lastMultiple = status.executed() - status.executed() % state.settings.checkpointInterval();
         long logEnd = reached.isPresent() ? lastMultiple + state.settings.logLength() : logEnd(status);
-        if (status.executed() >= logEnd) { // No retained certificate makes room in its log.
+        if (status.executed() >= logEnd) { // No retained certificate extends the peer's log.
             repeatCheckpoints(from, status);
         }
         repeatDecisions(from, status, logEnd);
@@ -366,7 +367,7 @@ final class Retransmission {
         return repeatedBytes.take(peer, bytes, state.nowMicros);
     }
 
-    /** An empty batch costs something too. */
+    /** An empty batch also counts against the limit. */
     private static long weight(Batch batch) {
         return batch.bytes() + 1;
     }

@@ -10,8 +10,8 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.StopDataBody;
 
 /**
- * What a new regency starts with: a pure function of Q STOPDATAs (rule 5; Castro and Liskov, OSDI 1999, 4.4). One of
- * them certifies each value that may have been decided.
+ * The first values of a new regency: a pure function of Q STOPDATAs (rule 5; Castro and Liskov, OSDI 1999, 4.4). For
+ * each value that may have been decided, one of them holds a certificate.
  *
  * @param executed the highest sequence that a sender has executed; nothing is chosen up to there
  * @param values the chosen certificate for each later sequence; empty stands for the empty batch
@@ -43,7 +43,7 @@ record SyncChoice(long executed, SortedMap<Long, Optional<Certificate>> values) 
         return bodies.stream().mapToLong(StopDataBody::executedSequence).max().orElse(0);
     }
 
-    /** A decision before any lock, and of locks the one of the highest regency. */
+    /** A decision wins over any lock. Among locks, the highest regency wins. */
     private static Optional<Certificate> stronger(Optional<Certificate> first, Optional<Certificate> second) {
         return rank(first) >= rank(second) ? first : second;
     }

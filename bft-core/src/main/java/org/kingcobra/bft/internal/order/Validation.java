@@ -10,34 +10,41 @@ import org.kingcobra.bft.model.Digest;
  * External validity (rule 2). The methods are pure functions of their arguments and the state. They accept any bytes.
  */
 public interface Validation {
-    /** Why a correct replica votes for a batch, or does not. */
+    /** The result of validating a batch. */
     enum Verdict {
         VALID,
         /** An envelope is not signed under the key that it names. That convicts the proposer. */
         HOLDS_A_FORGED_ENVELOPE,
-        /** Malformed, a duplicate inside, too large, or all operations of an envelope were executed or have expired. */
+        /**
+         * The batch is malformed, too large or holds a duplicate, or one of its envelopes has only executed or expired
+         * operations.
+         */
         INVALID
     }
 
-    /** Whether the batch may be decided at a sequence, by the state after {@code sequence - W}; that was executed. */
+    /**
+     * Judges whether the batch may be decided at a sequence. It uses the state after {@code sequence - W}, which the
+     * caller has executed.
+     */
     Verdict judge(Batch batch, long sequence);
 
-    /** Whether the bytes are within the group's limit for one envelope. It is asked before anything larger is kept. */
+    /**
+     * Whether the bytes are within the group's limit for one envelope. The replica checks this before it keeps them.
+     */
     default boolean isWithinSize(ByteString envelope) {
         return true;
     }
 
-    /** The first envelope of the batch that is not signed under the key that it names. */
+    /** The index of the batch's first envelope that is not signed under the key that it names. */
     int forgedEnvelope(Batch batch);
 
     /**
-     * Of envelopes that wait, those that a leader may propose together now, in order: a batch of them is valid, whenever it is
-     * proposed.
+     * Selects the pending envelopes that a leader may propose together, in order. Their batch is valid at any sequence.
      */
     Batch proposable(Batch envelopes);
 
     /**
-     * Whose envelope it is, or why it is refused.
+     * The client of an envelope, or the reason for its refusal.
      *
      * @param refusal empty for an envelope that is admitted
      * @param isStranger whether the group does not serve the client, so that only a refusal would be ordered
@@ -52,12 +59,15 @@ public interface Validation {
         }
     }
 
-    /** Who asks for it, if the envelope is well-formed, within limits and signed, and something of it is left to be executed. */
+    /**
+     * Returns the envelope's client if the envelope is well-formed, within limits and signed, and has an operation left
+     * to execute.
+     */
     Applicant admits(ByteString envelope, Digest digest);
 
     /**
-     * Whether every operation of an envelope that was {@link #admits admitted} was executed or has expired by now: nothing is left to
-     * be ordered. Asked of all that wait: its signature is not checked again.
+     * Whether all operations of an {@link #admits admitted} envelope are executed or expired by now. This is called
+     * often, so it does not verify the signature again.
      */
     boolean isSpent(ByteString envelope, Digest digest);
 }

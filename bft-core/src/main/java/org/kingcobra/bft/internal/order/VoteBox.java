@@ -40,7 +40,7 @@ final class VoteBox {
      */
     Optional<Vote> add(Vote vote, long installed) {
         Optional<Vote> contradicted = against(vote);
-        if (contradicted.isEmpty() && isNews(vote, installed)) {
+        if (contradicted.isEmpty() && isNew(vote, installed)) {
             verified.removeIf(earlier -> isRival(earlier, vote, installed));
             verified.add(vote);
             dropUnverified(vote.replica());
@@ -63,8 +63,8 @@ final class VoteBox {
         return Optional.empty();
     }
 
-    /** Whether neither this vote nor a later one in its place was verified. */
-    boolean isNews(Vote vote, long installed) {
+    /** Whether neither this vote nor a later rival of it was verified. */
+    boolean isNew(Vote vote, long installed) {
         for (Vote earlier : verified) {
             boolean isCovered = isRival(earlier, vote, installed)
                     && earlier.slot().regency() >= vote.slot().regency();
@@ -75,14 +75,16 @@ final class VoteBox {
         return true;
     }
 
-    /** Whether both compete for one of their replica's two places. */
+    /**
+     * Whether both votes are of one replica, and on the same side of the installed regency. Only one of them is kept.
+     */
     private static boolean isRival(Vote one, Vote other, long installed) {
         return one.replica() == other.replica()
                 && (one.slot().regency() <= installed) == (other.slot().regency() <= installed);
     }
 
     /**
-     * Takes a vote that {@link #isNews is news}, from a replica that has no unverified one here.
+     * Takes a vote that {@link #isNew is new}, from a replica that has no unverified one here.
      *
      * @param mayBeInvalid how many of all unverified votes may have invalid signatures
      */
@@ -150,13 +152,13 @@ final class VoteBox {
         return decisive;
     }
 
-    /** When the wait for further votes ends. The earliest time that any call has named counts. */
+    /** The time at which the wait for further votes ends: the earliest that any call has passed. */
     long dueMicros(long latestMicros) {
         dueMicros = Math.min(dueMicros, latestMicros);
         return dueMicros;
     }
 
-    /** Whether a wait has begun and not ended, and the box holds so many votes. */
+    /** Whether a wait is running, and the box holds at least this number of votes. */
     boolean isCompleteInTime(int votes, long nowMicros) {
         return dueMicros != Long.MAX_VALUE && nowMicros < dueMicros && verified.size() + unverified.size() >= votes;
     }

@@ -19,16 +19,16 @@ import org.kingcobra.bft.model.GroupSize;
  * uses it. Each rule looks at the whole instance and acts once, so messages may arrive in any order.
  */
 final class Voting {
-    /** The last voter first verifies the batch. So the wait for it grows by its own length for each so many envelopes. */
+    /** The last voter first verifies the batch. So each group of this many envelopes adds one basic wait. */
     private static final int ENVELOPES_PER_WAIT = 8;
 
-    /** The longest wait, as a multiple of the shortest. A faulty replica can delay each phase by so much. */
+    /** The longest wait, as a multiple of the basic one. A faulty replica can delay each phase by that time. */
     private static final int WAITS_MAX = 4;
 
     private final OrderState state;
     private final LeaderChange leaderChange;
 
-    /** Whether a wait for the last votes was in vain, and no later ones have arrived in time. */
+    /** Whether a wait for the last votes has timed out, and no later ones have arrived in time. */
     private boolean areLastVotesLate;
 
     private long nextWakeMicros = Long.MAX_VALUE;
@@ -97,7 +97,7 @@ final class Voting {
             leaderChange.accuse(new Evidence.ForgedEnvelope(proposed, batch, state.validation.forgedEnvelope(batch)));
         }
         if (verdict != Validation.Verdict.VALID) {
-            leaderChange.replaceLeader(); // and votes no more in this regency
+            leaderChange.replaceLeader(); // This replica votes no more in this regency.
         }
         return verdict == Validation.Verdict.VALID;
     }
@@ -164,8 +164,8 @@ final class Voting {
         Instance instance = state.instances.at(vote.slot().sequence());
         VoteBox box = vote.kind() == SignedKind.WRITE ? instance.writes : instance.accepts;
         Optional<Vote> unverified = box.unverifiedOf(vote.replica());
-        boolean isNews = box.isNews(vote, state.regencies.installed()) && !unverified.equals(Optional.of(vote));
-        if (!state.require(isNews, Refusal.NOT_NEEDED)) {
+        boolean isNew = box.isNew(vote, state.regencies.installed()) && !unverified.equals(Optional.of(vote));
+        if (!state.require(isNew, Refusal.NOT_NEEDED)) {
             return;
         }
         boolean isFirstHand = from == vote.replica()
@@ -255,7 +255,7 @@ final class Voting {
         return state.instances.after(state.instances.delivered());
     }
 
-    /** When the first wait for last votes ends. */
+    /** The time at which the first wait for last votes ends. */
     long nextWakeMicros() {
         return nextWakeMicros;
     }

@@ -9,13 +9,13 @@ import org.kingcobra.bft.model.Digest;
  * @param bytes the size of the envelope
  * @param steps the metered steps, including those of an operation that was taken back
  * @param hasProgressed whether one of its operations was executed for the first time
- * @param isFinished false if the batch had no room for some operations, so that the envelope stays pending
+ * @param isFinished false if the batch had no capacity for some operations, so that the envelope stays pending
  */
 public record EnvelopeWork(
         Digest envelope, ClientId client, int bytes, long steps, boolean hasProgressed, boolean isFinished) {
     /** The share of one key in a batch, and so the limit of one command: about 40 ms. */
     public static final long CLIENT_STEPS_MAX = 1 << 21;
 
-    /** All keys together. An eighth of a share is left after the most expensive envelope. */
+    /** The limit for all keys together. An eighth of a share is left after the most expensive envelope. */
     public static final long BATCH_STEPS_MAX = CLIENT_STEPS_MAX + CLIENT_STEPS_MAX / 8;
 }

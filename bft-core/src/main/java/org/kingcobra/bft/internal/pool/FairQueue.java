@@ -12,8 +12,9 @@ import org.kingcobra.bft.internal.pool.RequestPool.Pending;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * One FIFO for each key, of the envelopes that are not proposed. Keys are served by self-clocked fair queueing (Golestani,
- * INFOCOM 1994), and the longest queue makes room (McKenney, INFOCOM 1990). Each call takes logarithmic time.
+ * One FIFO for each key, of the envelopes that are not proposed. Keys are served by self-clocked fair queueing
+ * (Golestani, INFOCOM 1994). On overflow the longest queue drops an envelope (McKenney, INFOCOM 1990). Each call takes
+ * logarithmic time.
  */
 final class FairQueue {
     private static final class Fifo {
@@ -67,7 +68,7 @@ final class FairQueue {
         }
     }
 
-    /** Adds an envelope again that a batch had no room for. It keeps its turn, and its key gets back what it has paid. */
+    /** Adds an envelope again that did not fit into its batch. It keeps its turn, and its key is refunded. */
     void add(Pending envelope, long turn, long paidSteps) {
         Fifo fifo = byClient.computeIfAbsent(envelope.request().client(), unused -> new Fifo());
         change(fifo, () -> {

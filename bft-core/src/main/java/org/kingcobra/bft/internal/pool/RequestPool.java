@@ -13,23 +13,24 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The valid envelopes that wait at one replica (rules 7 and 9). A leader serves the keys fairly and the peers in turn. A
- * follower times only its oldest envelope, as in Castro and Liskov, TOCS 2002, section 4.5. One thread at a time.
+ * The valid envelopes that are pending at one replica (rules 7 and 9). A leader serves the keys fairly and the peers in
+ * turn. A follower times only its oldest envelope, as in Castro and Liskov, TOCS 2002, section 4.5. This class is not
+ * thread-safe.
  */
 public final class RequestPool {
     /** A valid envelope with its signer. Those that a replica has signed are dropped last. */
     public record Request(ByteString envelope, Digest digest, ClientId client, boolean isReplica) {}
 
-    /** @param bytes the room that it takes */
+    /** @param bytes the capacity that the envelope takes */
     record Pending(Request request, long arrival, long arrivedMicros, long bytes) {}
 
     /**
-     * @param isFirst whether it begins its batch, so that it finds room
+     * @param isFirst whether the envelope begins its batch, so that it is sure to be executed
      * @param turn its virtual time in the fair queue
      */
     private record Proposed(long sequence, boolean isFirst, long costSteps, long turn) {}
 
-    /** The pool has this much room for each envelope that it may hold, and at least four full batches. */
+    /** The pool's capacity for each envelope that it may hold. The total is at least four full batches. */
     public static final int ENVELOPE_BYTES = 4 << 10;
 
     /** The cost of a signature and an answer. Two bytes cost one more step. */
@@ -46,7 +47,7 @@ public final class RequestPool {
     private final int batchEnvelopesMax;
     private final int batchBytesMax;
 
-    /** Oldest first. */
+    /** The envelopes from clients, oldest first. */
     private final Map<Digest, Pending> pending = new LinkedHashMap<>();
 
     private final FairQueue queue = new FairQueue(waiting -> costSteps(waiting.request()));
@@ -76,7 +77,9 @@ public final class RequestPool {
         this.batchBytesMax = batchBytesMax;
     }
 
-    /** Keeps a client's new envelope. Returns those that were dropped to make room, which may include this one. */
+    /**
+     * Keeps a client's new envelope. Returns the envelopes that were dropped on overflow, which may include this one.
+     */
     public List<Request> add(Request request, long nowMicros) {
         Pending added = new Pending(
                 request,
@@ -124,8 +127,9 @@ public final class RequestPool {
     }
 
     /**
-     * The leader's next batch. Its first place goes to each peer's slot and to the fair queue in turn. It ends where the
-     * expected work of all unexecuted proposals would exceed that of one batch. One envelope of each replica rides along.
+     * The leader's next batch. Its first position goes to each peer's slot and to the fair queue in turn. It ends where
+     * the expected work of all unexecuted proposals would exceed that of one batch. One envelope of each replica is
+     * appended.
      */
     public List<Request> take(long sequence) {
         List<Request> batch = new ArrayList<>();
@@ -139,9 +143,9 @@ public final class RequestPool {
             queue.charge(forwarded.client(), costSteps(forwarded));
             proposeOutOfTurn(batch, forwarded, sequence);
         }
-        int places = batchEnvelopesMax - queue.firstOfReplicas().size();
+        int positions = batchEnvelopesMax - queue.firstOfReplicas().size();
         long batchBytes = batch.isEmpty() ? 0 : batch.get(0).envelope().size();
-        while (queue.size() > 0 && (batch.isEmpty() || batch.size() < places)) {
+        while (queue.size() > 0 && (batch.isEmpty() || batch.size() < positions)) {
             Request next = queue.first().request();
             if (!fits(next) || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
                 break;
@@ -159,7 +163,7 @@ public final class RequestPool {
         return batch;
     }
 
-    /** An envelope that is proposed behind others may find no room. So its slot still has a turn. */
+    /** An envelope that is proposed after others may not get executed. So its slot still has a turn. */
     private Optional<Map.Entry<Integer, Request>> slotAfter(int peer) {
         return slots.tailMap(peer, false).entrySet().stream()
                 .filter(slot -> !isProposedFirst(slot.getValue().digest()))
@@ -193,7 +197,10 @@ public final class RequestPool {
         batch.add(request);
     }
 
-    /** Lets an envelope of {@link #take} wait again. It loses its slots only if it was refused in the first place of a batch. */
+    /**
+     * Returns an envelope from {@link #take} to the queue. It loses its slots only if it was refused as the first of a
+     * batch.
+     */
     public void putBack(Digest envelope) {
         if (isProposedFirst(envelope)) {
             emptySlots(envelope);
@@ -213,7 +220,10 @@ public final class RequestPool {
         }
     }
 
-    /** On an executed batch: forget its envelopes, except the unfinished ones, and learn what their keys cost. */
+    /**
+     * On an executed batch: forget its envelopes, except the unfinished ones, and update the cost estimates of their
+     * keys.
+     */
     public void executed(long sequence, List<Digest> batch, List<EnvelopeWork> work, long nowMicros) {
         Map<Digest, EnvelopeWork> unfinished = new LinkedHashMap<>();
         work.stream().filter(done -> !done.isFinished()).forEach(done -> unfinished.put(done.envelope(), done));
@@ -285,7 +295,7 @@ public final class RequestPool {
         return first().map(oldest -> oldest.request());
     }
 
-    /** When the oldest envelope became the oldest, or last made progress. Empty for an empty pool. */
+    /** The time when the oldest envelope became the oldest, or last made progress. Empty for an empty pool. */
     public OptionalLong waitingSinceMicros() {
         return pending.isEmpty() ? OptionalLong.empty() : OptionalLong.of(watchedMicros);
     }
@@ -314,17 +324,17 @@ public final class RequestPool {
                         .findFirst());
     }
 
-    /** When a pending envelope arrived. */
+    /** The arrival time of a pending envelope. */
     public long arrivedMicros(Digest envelope) {
         return Optional.ofNullable(pending.get(envelope)).orElseThrow().arrivedMicros();
     }
 
-    /** The envelopes from clients, proposed or not. */
+    /** The number of envelopes from clients, proposed or not. */
     public int size() {
         return pending.size();
     }
 
-    /** A key's envelopes that are not proposed. */
+    /** The number of a key's envelopes that are not proposed. */
     public int waiting(ClientId client) {
         return queue.size(client);
     }

@@ -1,6 +1,6 @@
 /**
- * Admission by progress: the envelopes that wait for their order, and who is served next (docs/PROTOCOL.md, "Admission").
- * The package knows no message, no membership and no clock. {@code RequestPool} is its one door.
+ * Admission by progress: the pending envelopes, and the order in which they are served (docs/PROTOCOL.md, "Admission").
+ * The package knows no message, no membership and no clock. {@code RequestPool} is its only entry point.
  */
 @NullMarked
 package org.kingcobra.bft.internal.pool;

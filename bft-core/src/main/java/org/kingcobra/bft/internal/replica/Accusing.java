@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.Limits;
  * standby also asks to take over. Each command is repeated in each status period until the state shows its effect.
  */
 final class Accusing {
-    /** A standby leaves so many leader timeouts to each standby with a lower id. */
+    /** A standby waits this number of leader timeouts for each standby with a lower id. */
     private static final int TIMEOUTS_PER_RANK = 5;
 
     private static final ByteString ENVELOPE_OVERHEAD = ByteString.copyFrom(new byte[Limits.ENVELOPE_OVERHEAD_BYTES]);
@@ -59,13 +59,13 @@ final class Accusing {
     }
 
     /** The state has changed. */
-    void read(BatchExecutor host) {
-        confirmation = host.toConfirm(key);
-        rank = host.rankToTakeOver(key);
+    void read(BatchExecutor executor) {
+        confirmation = executor.toConfirm(key);
+        rank = executor.rankToTakeOver(key);
     }
 
     /** Submits the most urgent command, at most one in a status period. */
-    void submit(BatchExecutor host, boolean hasArchive, long nowMicros) {
+    void submit(BatchExecutor executor, boolean hasArchive, long nowMicros) {
         boolean isCalled = rank.isPresent() && hasArchive && order.isStandingBy();
         long turnMicros = rank.orElse(0) * (TIMEOUTS_PER_RANK * config.order().leaderTimeoutMicros());
         takeOverMicros = isCalled ? Math.min(takeOverMicros, nowMicros + turnMicros) : Long.MAX_VALUE;
@@ -76,17 +76,17 @@ final class Accusing {
         if (nowMicros < wakeMicros) {
             return;
         }
-        accusations.values().removeIf(command -> !host.wouldConvict(command));
+        accusations.values().removeIf(command -> !executor.wouldConvict(command));
         Optional<ByteString> command = confirmation
                 .filter(unused -> mustConfirm)
                 .or(() -> accusations.values().stream().findFirst())
                 .or(() -> nowMicros >= takeOverMicros
-                        ? Optional.of(CoreCommands.takeOver(host.sequence()))
+                        ? Optional.of(CoreCommands.takeOver(executor.sequence()))
                         : Optional.empty());
         wakeMicros = nowMicros + periodMicros;
         if (command.isPresent()) {
             submittedMicros = nowMicros;
-            io.rejoin(command.get(), host.firstFreeOperation(key));
+            io.rejoin(command.get(), executor.firstFreeOperation(key));
         }
     }
 

@@ -21,8 +21,8 @@ final class Announcing {
     }
 
     /** The state has changed. */
-    void read(BatchExecutor host) {
-        isRecorded = !host.lacksAnnouncement(key);
+    void read(BatchExecutor executor) {
+        isRecorded = !executor.lacksAnnouncement(key);
     }
 
     /** Whether its state holds the announcement of its present mounts. */
@@ -31,12 +31,12 @@ final class Announcing {
     }
 
     /** If this replica votes and its state holds another announcement, or none: submit one in each status period. */
-    void announce(BatchExecutor host, long nowMicros) {
+    void announce(BatchExecutor executor, long nowMicros) {
         if (isRecorded || !order.takesPart() || order.isDiverged()) {
             againMicros = Long.MAX_VALUE;
         } else if (againMicros == Long.MAX_VALUE || nowMicros >= againMicros) {
             againMicros = nowMicros + periodMicros;
-            io.rejoin(host.announcement(), host.firstFreeOperation(key));
+            io.rejoin(executor.announcement(), executor.firstFreeOperation(key));
         }
     }
 

@@ -8,7 +8,10 @@ import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
 
-/** Logs what a replica answers, and compares a replay with that log. So changed code never signs a second answer. */
+/**
+ * Logs the chain head of each answered batch, and compares a replay with that log. So changed code never signs a second
+ * answer.
+ */
 final class AnswerLog {
     private final WriteBarrier barrier;
     /** The answers of earlier runs that are not replayed yet, by sequence. */
@@ -34,8 +37,8 @@ final class AnswerLog {
     }
 
     /**
-     * To be called before the answers leave. A record that began at another chain head is of a run that had diverged, and
-     * whose state was replaced since. It says nothing about this run.
+     * Logs or compares a batch's answers, before they are sent. A record that began at another chain head is ignored.
+     * It comes from a run that had diverged, and whose state was replaced since.
      *
      * @throws UnfitServicesException if an earlier run answered the same batch differently
      */

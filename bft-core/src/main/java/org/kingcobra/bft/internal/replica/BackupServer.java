@@ -13,7 +13,7 @@ import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.LinkMark;
 import org.kingcobra.bft.model.FormatVersion;
 
-/** Gives a backup the state of a stable checkpoint, archive files, and the decisions after that checkpoint. */
+/** Serves a backup: the state of a stable checkpoint, archive files, and the decisions after that checkpoint. */
 final class BackupServer {
     /** A response ends with the piece that makes it larger than this. So it holds up the ordering for about a millisecond. */
     private static final int RESPONSE_BYTES = 1 << 20;

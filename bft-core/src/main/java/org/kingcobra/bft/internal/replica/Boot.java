@@ -30,10 +30,10 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 
 /**
- * With what a replica starts: what its storage holds, judged (rule 10).
+ * The state that a replica starts from: the verified content of its storage (rule 10).
  *
- * @param snapshot the state of the checkpoint that it starts at, for others
- * @param repairs what it has done about damaged files, each as a sentence without its subject
+ * @param snapshot the state of the checkpoint that it starts at, to be served to peers
+ * @param repairs its actions on damaged files, each as a predicate that follows the replica's name
  */
 public record Boot(
         Incarnation incarnation,
@@ -44,10 +44,10 @@ public record Boot(
         List<String> repairs) {
 
     /**
-     * Reads the storage. If votes may be missing from it, its files are set aside and a new incarnation begins. The result is
-     * empty while the disk has no room for that.
+     * Reads the storage. If votes may be missing from it, its files are set aside and a new incarnation begins. The
+     * result is empty while the disk is too full for that.
      *
-     * @param nonce of the incarnation that begins if earlier votes may have been forgotten
+     * @param nonce the nonce of the incarnation that begins if earlier votes may be lost
      * @throws GroupStartException if the services do not fit an intact snapshot. Log and snapshot stay as they are
      */
     public static Optional<Boot> from(
@@ -76,19 +76,19 @@ public record Boot(
         return switch (FirstBoot.start(storage, opened, durability)) {
             case REFUSED -> Optional.empty();
             case FIRST_INCARNATION -> Optional.of(begin(opened.log(), durability, config, Digest.ZERO, List.of()));
-            case CONTINUED -> Optional.of(advance(opened, restored, durability, config, repairs));
+            case CONTINUED -> Optional.of(resume(opened, restored, durability, config, repairs));
             case AMNESIAC -> throw new IllegalStateException("expected files that were judged to hold all votes");
         };
     }
 
     /**
-     * Why a replica begins a new incarnation.
+     * The nonce of a new incarnation, and the reason for it.
      *
      * @param reason a clause that can follow "because"
      */
     public record Amnesia(Digest nonce, String reason) {}
 
-    /** Sets the files aside, and begins a new incarnation. The result is empty while the disk has no room for that. */
+    /** Sets the files aside, and begins a new incarnation. The result is empty while the disk is too full for that. */
     public static Optional<Boot> amnesiac(
             Storage storage, LogSettings settings, Durability durability, ReplicaConfig config, Amnesia amnesia) {
         boolean hasLog = durability != Durability.MEMORY && LogSalvage.hasLog(storage);
@@ -109,7 +109,10 @@ public record Boot(
         return isWritten ? Optional.of(begin(log, durability, config, amnesia.nonce(), repairs)) : Optional.empty();
     }
 
-    /** Why a replica would start from this storage as an amnesiac; empty if it would not. Changes no file. */
+    /**
+     * The reason why a replica would start from this storage as an amnesiac; empty if it would not. This changes no
+     * file.
+     */
     public static Optional<String> reasonForAmnesia(Storage storage, ByteString owner, Durability durability) {
         return reasonForAmnesia(storage, ReplicaLog.inspect(storage, owner), durability);
     }
@@ -132,7 +135,7 @@ public record Boot(
         return snapshot.map(cut::isCoveredBy).orElse(cut.equals(Cut.NONE));
     }
 
-    /** The highest sequence that it has executed or voted for, as far as its storage knows. */
+    /** The highest sequence that the replica has executed or voted for, according to its storage. */
     public long highestSequence() {
         return highest(incarnation.records().stream());
     }
@@ -165,7 +168,7 @@ public record Boot(
                 repairs);
     }
 
-    private static Boot advance(
+    private static Boot resume(
             ReplicaLog.Opened opened,
             Optional<Restored> restored,
             Durability durability,
@@ -194,8 +197,8 @@ public record Boot(
     private record Restored(BatchExecutor host, Snapshot snapshot) {}
 
     /**
-     * The state of a snapshot that is what a quorum has signed. If the services do not fit such a snapshot, every replica's
-     * will not. Amnesia would then stop the whole group, so the start is refused instead.
+     * Restores a snapshot, if a quorum has signed it. Services that cannot restore such a snapshot fail at every
+     * replica. Amnesia would then stop the whole group, so the start is refused instead.
      */
     private static Optional<Restored> restore(Recovered.Snapshot stored, ReplicaConfig config) {
         Certificate checkpoint = stored.checkpoint();
@@ -233,29 +236,29 @@ public record Boot(
                 + ". Nothing is lost: mend the service, or start the version that wrote the snapshot";
     }
 
-    /** What a state says about who decides what follows it. */
+    /** Reads the rosters from an executor's state. */
     static final class Rosters {
         private Rosters() {}
 
         static Roster current(BatchExecutor host) {
-            return seats(host.membership());
+            return roster(host.membership());
         }
 
         static Optional<Roster> next(BatchExecutor host) {
-            return host.nextMembership().map(Rosters::seats);
+            return host.nextMembership().map(Rosters::roster);
         }
 
-        /** The last one that was ordered. */
+        /** The newest roster that was ordered. */
         static Roster newest(BatchExecutor host) {
-            return seats(host.newestMembership());
+            return roster(host.newestMembership());
         }
 
-        /** Its number. */
+        /** The membership id of the newest roster. */
         static long newestId(BatchExecutor host) {
             return host.newestMembership().id();
         }
 
-        private static Roster seats(MembershipChange membership) {
+        private static Roster roster(MembershipChange membership) {
             return new Roster(
                     membership.id(),
                     membership.firstSequence(),

@@ -11,7 +11,8 @@ import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * Tells a first boot from a lost folder by the answers of the peers (docs/network.md). It is pure, and for one thread at a time.
+ * Distinguishes a first boot from a lost folder by the answers of the peers (docs/network.md). It is pure, and not
+ * thread-safe.
  *
  * <p>Each new folder draws and signs a token. Each replica stores the first token that it sees of every peer. A boot is
  * the first if Q-1 peers confirm its token. Two such sets share f peers. One of them is correct, since a replica that
@@ -25,7 +26,7 @@ public final class BootPoll {
     private boolean hasBootedBefore;
 
     /**
-     * @param token of this folder
+     * @param token the token of this folder
      * @param isOwn whether this replica's key has signed a token
      */
     public BootPoll(GroupSize founders, ByteString token, Predicate<ByteString> isOwn) {
@@ -34,7 +35,10 @@ public final class BootPoll {
         this.isOwn = isOwn;
     }
 
-    /** A witness's record after a founder has shown its token. If it differs, the witness stores it before it answers. */
+    /**
+     * A witness's record after a founder has sent its token. If the record has changed, the witness stores it before it
+     * answers.
+     */
     public static BootRecord witnessed(BootRecord record, int replicaId, ByteString token) {
         return record.getWitnessed(replicaId).isEmpty()
                 ? record.toBuilder().setWitnessed(replicaId, token).build()

@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.order.OrderSettings;
  * replicas decide alike, whether they have executed that checkpoint, read it from disk or fetched it.
  */
 final class CheckpointSchedule {
-    /** A checkpoint is due when the log has grown by one part in so many of the state. */
+    /** A checkpoint is due when the log has grown by the size of the state divided by this number. */
     private static final int STATE_PARTS = 2;
 
     private final OrderSettings settings;
@@ -45,13 +45,13 @@ final class CheckpointSchedule {
                 && (loggedBytes >= dueBytes || sequence - changedAt.getAsLong() < 2L * settings.checkpointInterval());
     }
 
-    /** The replica has taken a checkpoint of so many pages. */
+    /** The replica has taken a checkpoint with this number of pages. */
     void taken(long sequence, int pages) {
         lastBatches = sequence - lastSequence;
         restored(sequence, pages);
     }
 
-    /** The replica goes on from a checkpoint of so many pages. */
+    /** The replica continues from a checkpoint with this number of pages. */
     void restored(long sequence, int pages) {
         lastSequence = sequence;
         loggedBytes = 0;

@@ -19,13 +19,13 @@ import org.kingcobra.bft.state.StateImage;
 
 /** This replica's states at checkpoints that are not stable yet. */
 final class CheckpointStates {
-    /** For each page that is digested at a time, so many bytes of a chunk: 16 pages of the usual size, some 1 ms. */
+    /** One step digests a page for each 4 KiB of the chunk size: 16 pages of the usual size, in about 1 ms. */
     private static final int CHUNK_BYTES_A_PAGE = 4096;
 
-    /** What is to be signed of a state. */
+    /** A state with the digest that this replica signs. */
     record Reached(long sequence, Digest digest, StateImage state, List<Page> index) {}
 
-    /** The first is being digested. */
+    /** The states whose digest is not known yet. The first one is being digested. */
     private final TreeMap<Long, FrozenState> frozen = new TreeMap<>();
 
     private final TreeMap<Long, Reached> reached = new TreeMap<>();
@@ -35,12 +35,12 @@ final class CheckpointStates {
         this.chunkBytes = chunkBytes;
     }
 
-    /** How many there are. */
+    /** The number of states, digested or not. */
     int size() {
         return frozen.size() + reached.size();
     }
 
-    /** What the pages of these states and others take beside the state that the host is in, each once. */
+    /** The memory that these states and the other pages take beside the current state. Each page counts once. */
     long copiedBytes(Stream<Page> others) {
         TreeMap<Digest, Long> copies = new TreeMap<>();
         Stream.concat(others, reached.values().stream().flatMap(known -> known.state().pages().stream()))
@@ -49,10 +49,13 @@ final class CheckpointStates {
         return copies.values().stream().mapToLong(bytes -> bytes).sum();
     }
 
-    /** The host is at a checkpoint. Its state goes on, and this one is digested meanwhile. Returns the number of its pages. */
-    int freeze(BatchExecutor host) {
-        FrozenState state = host.checkpoint();
-        frozen.put(host.sequence(), state);
+    /**
+     * Freezes the state at a checkpoint, so that it can be digested while execution continues. Returns the number of
+     * its pages.
+     */
+    int freeze(BatchExecutor executor) {
+        FrozenState state = executor.checkpoint();
+        frozen.put(executor.sequence(), state);
         return state.pageCount();
     }
 
@@ -61,7 +64,7 @@ final class CheckpointStates {
         return !frozen.isEmpty();
     }
 
-    /** Goes on digesting for a moment, longer where the next state waits already; gives a state of which all is digested now. */
+    /** Digests some pages, and more if further states are waiting. Returns the state if its digest is now complete. */
     Optional<Reached> digestSome() {
         int pages = Math.max(1, chunkBytes / CHUNK_BYTES_A_PAGE) * frozen.size() * frozen.size();
         return isBusy() && frozen.firstEntry().getValue().digest(pages) ? Optional.of(finish()) : Optional.empty();
@@ -77,7 +80,9 @@ final class CheckpointStates {
         return now;
     }
 
-    /** A checkpoint is stable: its state can be given to others, those before are not needed any more. */
+    /**
+     * On a stable checkpoint: drop the states up to it. Returns its snapshot, if this replica has the certified state.
+     */
     Optional<Snapshot> stable(Certificate checkpoint) {
         Optional<Reached> state = Optional.ofNullable(reached.get(checkpoint.sequence()));
         reached.headMap(checkpoint.sequence(), true).clear();
@@ -93,20 +98,20 @@ final class CheckpointStates {
         reached.put(state.sequence(), new Reached(state.sequence(), digest, state.state(), state.index()));
     }
 
-    /** The state that a host was restored to, for others, if it is what the certificate says. */
-    static Optional<Snapshot> ofRestored(BatchExecutor host, Certificate checkpoint, int chunkBytes) {
+    /** The snapshot of a restored executor, if its digest equals the certified one. */
+    static Optional<Snapshot> ofRestored(BatchExecutor executor, Certificate checkpoint, int chunkBytes) {
         CheckpointStates only = new CheckpointStates(chunkBytes);
-        only.freeze(host);
+        only.freeze(executor);
         only.finish();
         return only.stable(checkpoint);
     }
 
-    /** What a log keeps of a state. */
+    /** Converts a snapshot to the form that the log stores. */
     static Recovered.Snapshot snapshot(Snapshot state) {
         return new Recovered.Snapshot(state.checkpoint(), state.state());
     }
 
-    /** A host with a state that a quorum has signed, and the archive files of the host before. */
+    /** Restores a certified state into a fresh executor, which takes over the archive files of the previous one. */
     static BatchExecutor restored(Snapshot state, BatchExecutor fresh, BatchExecutor before) {
         fresh.archive().keepIn(before.archive().store());
         try {

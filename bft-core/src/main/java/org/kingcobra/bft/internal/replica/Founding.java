@@ -22,13 +22,13 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * One replica's part in founding a history: a single instance of the ordering protocol, which decides on Q boot tokens. So a
- * first start tolerates f faulty replicas, as everything after it does. It is pure, and for one thread at a time.
+ * One replica's part in founding a history: a single instance of the ordering protocol, which decides on Q boot tokens.
+ * So a first start tolerates f faulty replicas, like all later operation. This class is pure, and not thread-safe.
  */
 public final class Founding {
     /** The effects of the founding. */
     public interface Io {
-        /** To one other replica; may get lost. */
+        /** Sends a message to one other replica. It may get lost. */
         void send(int to, Message message);
 
         /** Returns when the record is on disk. */
@@ -45,7 +45,7 @@ public final class Founding {
 
     /**
      * @param timers the group's settings, of which the timeouts are used
-     * @param records what an earlier run of this replica has logged
+     * @param records the log records from an earlier run of this replica
      */
     public Founding(
             Genesis genesis,

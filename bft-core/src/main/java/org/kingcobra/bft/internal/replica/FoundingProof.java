@@ -17,8 +17,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
 /**
- * How a history began: a quorum of the genesis has decided on Q boot tokens. A replica draws a token for each new folder, so
- * two first starts of one group have different tokens, and hence different histories. Anybody can check the proof.
+ * The proof of a history's origin: a quorum of the genesis has decided on Q boot tokens. A replica draws a token for
+ * each new folder, so two first starts of one group have different tokens, and hence different histories. Anybody can
+ * check the proof.
  *
  * @param tokens Q times a replica id (1 byte) and its {@link BootToken}, by ascending id
  */
@@ -82,7 +83,7 @@ public record FoundingProof(Certificate decision, ByteString tokens) {
                 .build();
     }
 
-    /** Empty if the message is malformed. The result is not verified yet. */
+    /** Decodes a proof without verifying it. The result is empty if the message is malformed. */
     public static Optional<FoundingProof> decode(FoundingProto encoded) {
         return MessageCodec.decodeCertificate(encoded.getDecision())
                 .map(decision -> new FoundingProof(decision, encoded.getTokens()));

@@ -22,19 +22,22 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.ArchiveException;
 
 /**
- * Unordered reads that wait until this replica has executed what they demand (rule 15). A read that finds no room or
- * waits too long is dropped. Its client then asks again, or orders it.
+ * Unordered reads that wait until this replica has executed the sequence that they demand (rule 15). A read is dropped
+ * on overflow, or if it waits too long. Its client then asks again, or orders it.
  */
 public final class PendingReads {
     static final int CLIENTS_MAX = 64;
 
-    /** Work for all reads between two settles, about 5 ms. The last read may exceed it. Ordering goes on in between. */
+    /**
+     * The work for all reads between two settles, about 5 ms. The last read may exceed it. Ordering continues in
+     * between.
+     */
     static final long ROUND_STEPS = 1 << 18;
 
     /** A larger result is withheld. The client then orders the read, where the answers of a batch are bounded. */
     public static final int RESULT_BYTES_MAX = 16 << 10;
 
-    /** What any read costs. */
+    /** The fixed cost of a read. */
     private static final long READ_STEPS = 1 << 10;
 
     /**
@@ -47,7 +50,7 @@ public final class PendingReads {
 
     private record Held(ReadRequest request, long untilMicros) {}
 
-    private final Supplier<BatchExecutor> host;
+    private final Supplier<BatchExecutor> executor;
     private final Supplier<Optional<ReadMark>> mark;
     private final long holdMicros;
     /** The client that was served longest ago comes first. */
@@ -56,8 +59,8 @@ public final class PendingReads {
     private long stepsLeft = ROUND_STEPS;
 
     /** @param mark empty while the replica must not answer */
-    PendingReads(Supplier<BatchExecutor> host, Supplier<Optional<ReadMark>> mark, long holdMicros) {
-        this.host = host;
+    PendingReads(Supplier<BatchExecutor> executor, Supplier<Optional<ReadMark>> mark, long holdMicros) {
+        this.executor = executor;
         this.mark = mark;
         this.holdMicros = holdMicros;
     }
@@ -76,7 +79,7 @@ public final class PendingReads {
         }
     }
 
-    /** Begins a round: answers the reads that the state now satisfies, as far as its work reaches. */
+    /** Begins a round: answers the reads that the state now satisfies, within the round's budget of work. */
     void settle(long nowMicros) {
         stepsLeft = ROUND_STEPS;
         for (int turns = byClient.size(); turns > 0 && stepsLeft > 0; turns--) {
@@ -99,7 +102,7 @@ public final class PendingReads {
         try {
             return answer(request);
         } catch (ArchiveException e) {
-            if (!host.get().archive().hasLost()) {
+            if (!executor.get().archive().hasLost()) {
                 throw e; // The device has failed.
             }
             return false;
@@ -107,7 +110,7 @@ public final class PendingReads {
     }
 
     private boolean answer(ReadRequest request) {
-        BatchExecutor state = host.get();
+        BatchExecutor state = executor.get();
         Optional<ReadMark> current =
                 stepsLeft <= 0 || state.sequence() < request.minimum() ? Optional.empty() : mark.get();
         current.ifPresent(at -> {

@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.Identity;
 
 /** A replica's part in changes of the configuration: it learns the chain, knows its peers, endorses, and retires. */
 final class Reconfiguring {
-    /** The least that a question or an answer counts for, of the page that a peer may have in a status period. */
+    /** The least weight of a request or response. A peer's limit is one page in a status period. */
     private static final int MESSAGE_BYTES_MIN = ConfigurationChain.PAGE_BYTES_MAX / 8;
 
     private final ReplicaConfig config;
@@ -136,17 +136,17 @@ final class Reconfiguring {
     }
 
     /** The state has changed: takes its chain and its proposal. */
-    void read(BatchExecutor host) {
-        order.learn(host.configurations());
-        proposal = host.toEndorse(identity.id());
-        lacksConsent = host.proposalLacksConsent();
+    void read(BatchExecutor executor) {
+        order.learn(executor.configurations());
+        proposal = executor.toEndorse(identity.id());
+        lacksConsent = executor.proposalLacksConsent();
     }
 
     /**
      * On a proposal that lacks this voter's endorsement, if a checkpoint of the current configuration is stable: submit
      * the endorsement, and again in each status period. So at most two configurations are needed at a time.
      */
-    void endorse(BatchExecutor host, long nowMicros) {
+    void endorse(BatchExecutor executor, long nowMicros) {
         Optional<Configuration> next = proposal.filter(
                 proposed -> isEstablished(proposed.number() - 1) && order.takesPart() && !order.isDiverged());
         if (next.isEmpty()) {
@@ -159,7 +159,7 @@ final class Reconfiguring {
             Digest statement = chain().statement(next.get());
             io.rejoin(
                     CoreCommands.endorse(hasConsented ? statement.bytes() : identity.sign(statement)),
-                    host.firstFreeOperation(identity.id()));
+                    executor.firstFreeOperation(identity.id()));
         }
     }
 

@@ -10,10 +10,10 @@ import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 
 /**
- * What a replica is put together from.
+ * The identity, settings and factories of a replica.
  *
- * @param newHost makes a host in the state of the genesis
- * @param validation the rules for batches, by the state of whichever host is the replica's at the time
+ * @param newHost creates an executor in the state of the genesis
+ * @param validation creates the rules for batches, which read the replica's current executor
  */
 public record ReplicaConfig(
         Replica replica,
@@ -23,7 +23,10 @@ public record ReplicaConfig(
         Function<Supplier<BatchExecutor>, Validation> validation) {
     private static final int SLICE_CHUNKS_MIN = 16;
 
-    /** How much of a snapshot is written at a time. With one slice a batch, it is complete after so many batches. */
+    /**
+     * The size of one write of a snapshot. With one slice for each batch, the snapshot is complete after the given
+     * number of batches.
+     */
     long sliceBytes(Snapshot snapshot, long batches) {
         long chunks = snapshot.state().pages().size() / batches + 1L;
         return Math.max(SLICE_CHUNKS_MIN, chunks) * transfer.chunkBytes();

@@ -13,15 +13,17 @@ import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 
-/** What a replica does to the world. Nothing of it answers at once but {@link #execute}. */
+/** The effects of a replica on its environment. Only {@link #execute} returns a result. */
 public interface ReplicaIo {
-    /** To one other replica; may get lost. */
+    /** Sends a message to one other replica. It may get lost. */
     void send(int to, Message message);
 
-    /** To one other replica; may get lost. */
+    /** Sends a message to one other replica. It may get lost. */
     void send(int to, TransferMessage message);
 
-    /** The log is to be synced; {@link ReplicaNode#synced} tells that everything up to the position is on disk. */
+    /**
+     * Starts a sync of the log. The shell calls {@link ReplicaNode#synced} once the log is on disk up to the position.
+     */
     void sync(long position);
 
     /** Executes a batch on a stack that is deep enough for its services. */
@@ -29,7 +31,7 @@ public interface ReplicaIo {
         return execution.get();
     }
 
-    /** A batch was executed: clients are to be answered. */
+    /** A batch was executed, so the shell answers its clients. */
     void executed(DecidedBatch batch, Execution execution);
 
     /** This replica has reached a checkpoint with a state of this digest. */
@@ -38,25 +40,26 @@ public interface ReplicaIo {
     /** A quorum has signed the checkpoint. */
     default void stable(long sequence) {}
 
-    /** The state is now another one, which others have given. */
+    /** A state transfer has replaced the state. */
     void restored(BatchExecutor state);
 
     /** Proof that a replica is Byzantine. */
     void report(Evidence evidence);
 
-    /** Another replica behaves as if it were faulty, by this replica's word alone. */
-    void suspect(int replica, String why);
+    /** Another replica appears to be faulty, but this replica has no proof. */
+    void suspect(int replica, String reason);
 
-    /** Trouble for the operator's log, as a sentence without its subject. */
-    default void warn(String what) {}
+    /** A warning for the operator's log. The text is a predicate that follows the replica's name. */
+    default void warn(String text) {}
 
-    /** A damaged file was found, and is being replaced. The text is for the operator's log, as a sentence without its subject. */
-    default void damaged(String what) {}
+    /** A damaged file was found, and is being replaced. The text is a predicate that follows the replica's name. */
+    default void damaged(String text) {}
 
     /**
-     * At the start, and when either argument changes. Links of a key that has left the table must be closed.
+     * This is called at the start, and when either argument changes. Links of a key that has left the table must be
+     * closed.
      *
-     * @param chain for clients and other strangers
+     * @param chain the configurations, for clients and other outsiders
      * @param peers the other voters and learners, and a removed replica for as long as it serves
      */
     default void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {}
@@ -68,7 +71,8 @@ public interface ReplicaIo {
     void diverged(long sequence);
 
     /**
-     * A command for the host, such as a REJOIN, is to be submitted to all replicas, this one included, under this replica's own key.
+     * Submits a core command, such as a REJOIN, under this replica's own key. It goes to all replicas, this one
+     * included.
      *
      * @param operation a number that the key has not used
      */

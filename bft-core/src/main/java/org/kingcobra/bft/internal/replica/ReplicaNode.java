@@ -11,7 +11,6 @@ import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.Admission;
@@ -37,9 +36,12 @@ import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 
-/** One replica: what happens to it goes in, what it does goes to its {@link ReplicaIo}. One thread at a time. */
+/**
+ * One replica. It joins ordering, execution, checkpoints, state transfer and the log. Events come in through its
+ * methods, and effects leave through its {@link ReplicaIo}. This class is not thread-safe.
+ */
 public final class ReplicaNode {
-    /** How often a full disk is tried again. */
+    /** The period in which a write to a full disk is retried. */
     private static final long DISK_RETRY_MICROS = 100_000;
 
     private final ReplicaConfig config;
@@ -73,10 +75,10 @@ public final class ReplicaNode {
     /** The latest change of each link, while the disk is full. */
     private final TreeMap<Integer, Event> linkChanges = new TreeMap<>();
 
-    /** The log's position when this incarnation got its seat; empty while it has none. */
+    /** The log's position when this incarnation became a member; empty while it is none. */
     private OptionalLong joinedAt = OptionalLong.empty();
 
-    private BatchExecutor host;
+    private BatchExecutor executor;
     private long nextTransferMicros = Long.MIN_VALUE;
     private boolean isSyncing;
     private boolean hasWarnedOfVotes;
@@ -92,14 +94,14 @@ public final class ReplicaNode {
         lastLoggedAccept = boot.highestAccepted();
         isLaterIncarnation = !boot.incarnation().nonce().equals(Digest.ZERO);
         clock = new AwakeClock(config.order().leaderTimeoutMicros() / 8);
-        host = boot.host();
+        executor = boot.host();
 
-        log.map(ReplicaLog::archive).ifPresent(host.archive()::keepIn);
+        log.map(ReplicaLog::archive).ifPresent(executor.archive()::keepIn);
 
         Replica self = config.replica();
-        Validation validation = config.validation().apply(() -> host);
+        Validation validation = config.validation().apply(() -> executor);
         order = new OrderingReplica(
-                new Replica(self.membership().knowing(host.configurations()), self.replicaId(), self.identity()),
+                new Replica(self.membership().knowing(executor.configurations()), self.replicaId(), self.identity()),
                 config.order(),
                 validation,
                 boot.incarnation());
@@ -108,11 +110,11 @@ public final class ReplicaNode {
         reconfiguring = new Reconfiguring(config, io, order, transfer);
         announcing = new Announcing(config, io, order);
         accusing = new Accusing(config, io, order, validation);
-        announcing.read(host);
-        accusing.read(host);
-        answers = new AnswerLog(boot.incarnation().records(), host.sequence(), barrier);
+        announcing.read(executor);
+        accusing.read(executor);
+        answers = new AnswerLog(boot.incarnation().records(), executor.sequence(), barrier);
         checkpoints = new CheckpointStates(config.transfer().chunkBytes());
-        schedule = new CheckpointSchedule(config.order(), host.pageBytes());
+        schedule = new CheckpointSchedule(config.order(), executor.pageBytes());
         boot.snapshot().ifPresent(transfer::keep);
         boot.snapshot().ifPresent(this::scheduleAfter);
         backups = new BackupServer(order, transfer);
@@ -122,12 +124,12 @@ public final class ReplicaNode {
                 config.order().leaderTimeoutMicros());
     }
 
-    /** The first thing that happens to it. */
+    /** Starts the replica. The shell calls this before any other event. */
     public void start(long atMicros) {
         nowMicros = clock.at(atMicros);
-        reconfiguring.read(host);
+        reconfiguring.read(executor);
         reconfiguring.follow();
-        performTransfer(transfer.use(host.archive(), nowMicros));
+        performTransfer(transfer.use(executor.archive(), nowMicros));
         if (!order.takesPart()) {
             performTransfer(transfer.start(nowMicros));
         }
@@ -147,7 +149,7 @@ public final class ReplicaNode {
         return order.refusal();
     }
 
-    /** From an authenticated peer. */
+    /** A message of state transfer from an authenticated peer. */
     public void receive(int from, TransferMessage message, long atMicros) {
         nowMicros = clock.at(atMicros);
         if (!barrier.isStuck()) {
@@ -157,25 +159,25 @@ public final class ReplicaNode {
         }
     }
 
-    /** A page of the chain of configurations, from anybody. It may be any bytes. */
+    /** Takes a page of the configuration chain from any source. The bytes are verified here. */
     public void learn(ByteString links, long atMicros) {
         nowMicros = clock.at(atMicros);
         reconfiguring.learn(links);
         reconfiguring.follow();
     }
 
-    /** All configurations that it knows. Its state may not have reached them yet. */
+    /** All known configurations. The state may not have reached them yet. */
     public ConfigurationChain configurations() {
         return order.membership().chain();
     }
 
-    /** A client's request, which may be any bytes. The shell tells the client if the answer is {@code BUSY}. */
+    /** A client's request, which may be any bytes. The shell sends a {@code BUSY} result to the client. */
     public Admission submit(ByteString envelope, long atMicros) {
         nowMicros = clock.at(atMicros);
         return barrier.isStuck() ? Admission.busy("the disk is full") : order.submit(envelope, nowMicros);
     }
 
-    /** The link to a peer was made anew, so that what both have sent may be lost: they tell each other at once what they lack. */
+    /** The link to a peer was established again. Messages may be lost, so both replicas send STATUS at once. */
     public void linked(int peer, long atMicros) {
         nowMicros = clock.at(atMicros);
         linkChanged(peer, new Event.Linked(peer));
@@ -194,7 +196,7 @@ public final class ReplicaNode {
         }
     }
 
-    /** A planned stop begins. The shell goes on until {@link #hasHandedOver}, or until its own deadline. */
+    /** Begins a planned stop. The shell keeps running until {@link #hasHandedOver}, or until its own deadline. */
     public void handOver(long atMicros) {
         nowMicros = clock.at(atMicros);
         if (!barrier.isStuck()) {
@@ -211,8 +213,8 @@ public final class ReplicaNode {
     public void settle(long atMicros) {
         nowMicros = clock.at(atMicros);
         long executed = -1;
-        while (!barrier.isStuck() && executed < host.sequence()) { // Executing makes room in the window.
-            executed = host.sequence();
+        while (!barrier.isStuck() && executed < executor.sequence()) { // Executing a batch advances the window.
+            executed = executor.sequence();
             handle(new Event.Settled());
         }
         reads.settle(atMicros);
@@ -223,13 +225,15 @@ public final class ReplicaNode {
         nowMicros = clock.at(atMicros);
         isSyncing = false;
         performAll(barrier.synced(position));
-        if (order.pendingEnvelopes() == 0) { // Else each of a request's syncs would wait for a slice.
+        if (order.pendingEnvelopes() == 0) { // Otherwise each sync for a request would wait for a slice.
             log.filter(ReplicaLog::isSliceDue).ifPresent(ReplicaLog::writeSlice);
         }
         run();
     }
 
-    /** The time that {@link #nextWakeMicros()} named has come. Where the disk is full nothing happens but another try. */
+    /**
+     * The time from {@link #nextWakeMicros()} has come. While the disk is full, the replica only retries its writes.
+     */
     public void tick(long atMicros) {
         nowMicros = clock.at(atMicros);
         if (barrier.isStuck()) {
@@ -244,12 +248,12 @@ public final class ReplicaNode {
         if (!hasWarnedOfVotes && log.filter(ReplicaLog::hasDroppedVotes).isPresent()) {
             hasWarnedOfVotes = true;
             io.warn(
-                    "has dropped old votes, because its disk is full or fails. 'kingcobra audit' then reaches less far back: make room");
+                    "has dropped old votes, because its disk is full or fails. 'kingcobra audit' then reaches less far back: free some disk space");
         }
         syncIf(barrier.wantsSync()); // Also on a full disk: a sync lets old files be deleted.
     }
 
-    /** It is stopped in good order: nothing will happen to it any more, so that its log has all that it has said. */
+    /** Stops the replica cleanly, and marks its log as holding every vote that it has sent. No event may follow. */
     public void stop() {
         if (!barrier.isStuck()) {
             log.ifPresent(ReplicaLog::finishCheckpoint);
@@ -257,7 +261,7 @@ public final class ReplicaNode {
         }
     }
 
-    /** When it wants a {@link #tick}, by the shell's clock. The shell asks before it sleeps. */
+    /** The time of the next {@link #tick}, by the shell's clock. The shell calls this before it sleeps. */
     public long nextWakeMicros() {
         return clock.wakeAt(ownWakeMicros());
     }
@@ -276,9 +280,9 @@ public final class ReplicaNode {
         return Math.min(order.nextWakeMicros(), checkpoints.isBusy() ? nowMicros : next);
     }
 
-    /** Its state, to look at; must not be changed. */
+    /** The executor with the replicated state. The caller must not change it. */
     public BatchExecutor host() {
-        return host;
+        return executor;
     }
 
     /** An unordered read. It is answered now, or in a later {@link #settle} (rule 15). */
@@ -301,7 +305,10 @@ public final class ReplicaNode {
                 order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.snapshots());
     }
 
-    /** Memory for pages of old checkpoints that have changed since, in bytes. To be asked for now and then: it looks at every page. */
+    /**
+     * The memory for pages of old checkpoints that have changed since, in bytes. This inspects every page, so call it
+     * seldom.
+     */
     public long copiedBytes() {
         return checkpoints.copiedBytes(transfer.donatedPages());
     }
@@ -344,42 +351,48 @@ public final class ReplicaNode {
         return order.takesPart();
     }
 
-    /** Whether it is a standby that could replace a voter. */
+    /** Whether this replica is a standby that could replace a voter. */
     public boolean isStandingBy() {
         return order.isStandingBy() && hasArchive();
     }
 
-    /** Whether it would take part again if it crashed now and started from its disk: until then it counts against f, if it did before. */
+    /**
+     * Whether this replica would vote again after a crash and a restart from its disk. Until then, an amnesiac replica
+     * counts against f.
+     */
     public boolean isDurableMember() {
         return order.takesPart() && !barrier.isStuck() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasArchive();
     }
 
-    /** Whether a crash now would take nothing back. Under steady load that may never be so. */
+    /** Whether a crash now would lose no write. Under steady load that may never be true. */
     public boolean isAtRest() {
         return barrier.isAtRest();
     }
 
-    /** Whether it has all archive files that its state names. Until then it executes nothing. */
+    /** Whether this replica has all archive files that its state names. Until then it executes nothing. */
     public boolean hasArchive() {
         return transfer.hasArchive();
     }
 
-    /** Whether it is about to replay its log, which needs no peer. A replay that differs throws {@link UnfitServicesException}. */
+    /**
+     * Whether this replica is about to replay its log, which needs no peer. A replay that differs throws {@link
+     * UnfitServicesException}.
+     */
     public boolean isReplaying() {
         return barrier.isStarting() && !barrier.isStuck() && answers.hasUnreplayed();
     }
 
     /** Whether the group has its services, and has recorded which versions this replica can run. */
     public boolean isAnnounced() {
-        return announcing.isRecorded() && host.hasServices();
+        return announcing.isRecorded() && executor.hasServices();
     }
 
-    /** The id of the replica that leads now, or is about to, as far as this one knows. */
+    /** The id of the current or incoming leader, as far as this replica knows. */
     public int leader() {
         return order.leader();
     }
 
-    /** The regency that it is in, as slot 0 of it. */
+    /** The installed regency, as slot 0 of it. */
     public Slot regency() {
         return order.regency();
     }
@@ -391,7 +404,9 @@ public final class ReplicaNode {
                 installed.membership(), installed.regency(), order.membership().leader(installed.regency()));
     }
 
-    /** Its protocol, to look at; none while its disk has no room for what it was to write, so that it looks at nothing. */
+    /**
+     * The ordering protocol, for inspection. Empty while the disk is full, because the protocol then handles no event.
+     */
     public Optional<OrderingReplica> order() {
         return barrier.isStuck() ? Optional.empty() : Optional.of(order);
     }
@@ -416,10 +431,10 @@ public final class ReplicaNode {
             performAll(barrier.offer(order.step(next, nowMicros)));
         }
         reconfiguring.follow();
-        reconfiguring.endorse(host, nowMicros);
+        reconfiguring.endorse(executor, nowMicros);
         if (!isReplaying()) {
-            announcing.announce(host, nowMicros);
-            accusing.submit(host, hasArchive(), nowMicros);
+            announcing.announce(executor, nowMicros);
+            accusing.submit(executor, hasArchive(), nowMicros);
         }
         if (!order.takesPart()) {
             joinedAt = OptionalLong.empty();
@@ -429,8 +444,8 @@ public final class ReplicaNode {
         syncIf(barrier.needsSync());
     }
 
-    private void syncIf(boolean isOfUse) {
-        if (isOfUse && !isSyncing) {
+    private void syncIf(boolean isNeeded) {
+        if (isNeeded && !isSyncing) {
             isSyncing = true;
             io.sync(barrier.beginSync());
         }
@@ -443,7 +458,7 @@ public final class ReplicaNode {
     /** An {@link Effect.Append} never gets here, because the write barrier consumes it. */
     private void perform(Effect effect) {
         if (effect instanceof Effect.Send send) {
-            if (reconfiguring.peers().contains(send.to())) { // An old certificate may name a removed seat.
+            if (reconfiguring.peers().contains(send.to())) { // An old certificate may name a removed replica.
                 io.send(send.to(), send.message());
             }
         } else if (effect instanceof Effect.Broadcast broadcast) {
@@ -457,7 +472,7 @@ public final class ReplicaNode {
         } else if (effect instanceof Effect.Rejoin rejoin) {
             io.rejoin(
                     CoreCommands.rejoin(rejoin.nonce().bytes()),
-                    host.firstFreeOperation(config.replica().identity().id()));
+                    executor.firstFreeOperation(config.replica().identity().id()));
         } else if (effect instanceof Effect.Stable stable) {
             onStable(stable.checkpoint());
         } else if (effect instanceof Effect.Report report) {
@@ -473,7 +488,7 @@ public final class ReplicaNode {
         log.ifPresent(kept -> io.warn(kept.keepVotes(checkpoint.sequence())
                 .map(note -> "keeps its votes until you delete its file " + note
                         + ". If the service is deterministic, run 'kingcobra audit' on the folders of all replicas")
-                .orElse("has no room to keep its votes: copy its folder now, for 'kingcobra audit'")));
+                .orElse("has no disk space to keep its votes: copy its folder now, for 'kingcobra audit'")));
         fetchState(checkpoint);
     }
 
@@ -516,21 +531,21 @@ public final class ReplicaNode {
 
     private void execute(Effect.Deliver effect) {
         long sequence = effect.decision().sequence();
-        if (sequence != host.sequence() + 1) {
-            return; // the state was replaced since this left the order
+        if (sequence != executor.sequence() + 1) {
+            return; // The state was replaced after this batch was delivered.
         }
         DecidedBatch batch = new DecidedBatch(
                 sequence, effect.batch().envelopes(), effect.batch().digests());
-        long before = Rosters.newestId(host);
+        long before = Rosters.newestId(executor);
         schedule.logged(effect.batch().bytes());
-        Digest previousHead = host.chainHead();
+        Digest previousHead = executor.chainHead();
         Execution execution = io.execute(batch, () -> apply(batch));
         answers.add(previousHead, execution);
         io.executed(batch, execution);
         log.ifPresent(ReplicaLog::writeSlice);
         onStateChanged();
-        boolean hasOrdered = Rosters.newestId(host) > before;
-        Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(host)) : Optional.empty();
+        boolean hasOrdered = Rosters.newestId(executor) > before;
+        Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(executor)) : Optional.empty();
         events.add(new Event.Executed(sequence, ordered, execution.work()));
         if (schedule.lastSequence() == sequence) {
             digestSomePages();
@@ -540,21 +555,24 @@ public final class ReplicaNode {
         }
     }
 
-    /** Services are asked for their state where they also execute. */
+    /**
+     * Executes a batch and freezes a checkpoint, if one is due. Both call the services, so both need the execution
+     * stack.
+     */
     private Execution apply(DecidedBatch batch) {
-        Execution execution = host.apply(batch);
-        if (schedule.isDue(batch.sequence(), host::changedAt)) {
-            schedule.taken(batch.sequence(), checkpoints.freeze(host));
+        Execution execution = executor.apply(batch);
+        if (schedule.isDue(batch.sequence(), executor::changedAt)) {
+            schedule.taken(batch.sequence(), checkpoints.freeze(executor));
         } else if (config.order().mayCheckpointAt(batch.sequence())) {
-            host.updatePages();
+            executor.updatePages();
         }
         return execution;
     }
 
     private void onStateChanged() {
-        reconfiguring.read(host);
-        announcing.read(host);
-        accusing.read(host);
+        reconfiguring.read(executor);
+        announcing.read(executor);
+        accusing.read(executor);
     }
 
     private void scheduleAfter(Snapshot state) {
@@ -568,7 +586,10 @@ public final class ReplicaNode {
         });
     }
 
-    /** If the disk has no room, or a service has failed to give its state, the log is kept until a later checkpoint. */
+    /**
+     * Stores a stable snapshot. If the disk is full, or a service has failed to write its state, the log is kept until
+     * a later checkpoint.
+     */
     private void keep(Snapshot snapshot) {
         transfer.keep(snapshot);
         order.setStateBytes(
@@ -579,7 +600,7 @@ public final class ReplicaNode {
         }
     }
 
-    // Neither state transfer nor order is in the middle of a step when the other's effects happen.
+    // Effects are performed between steps, so neither state transfer nor ordering is entered twice.
     private void performTransfer(List<TransferEffect> effects) {
         effects.forEach(this::performTransfer);
     }
@@ -610,25 +631,29 @@ public final class ReplicaNode {
 
     private void install(Snapshot state) {
         long sequence = state.sequence();
-        if (sequence <= host.sequence() && !(order.isDiverged() && sequence >= order.stableSequence())) {
-            events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
+        if (sequence <= executor.sequence() && !(order.isDiverged() && sequence >= order.stableSequence())) {
+            events.add(
+                    new Event
+                            .UpToDate()); // Decisions have overtaken the transfer, or the later ones are no longer
+                                          // kept.
             return;
         }
-        BatchExecutor given = CheckpointStates.restored(state, config.newHost().get(), host);
-        OptionalLong fork = host.fork(given);
+        BatchExecutor transferred =
+                CheckpointStates.restored(state, config.newHost().get(), executor);
+        OptionalLong fork = executor.fork(transferred);
         if (fork.isPresent()) {
-            throw new ForkException(fork.getAsLong(), host.sequence());
+            throw new ForkException(fork.getAsLong(), executor.sequence());
         }
-        host = given;
+        executor = transferred;
         onStateChanged();
         answers.restored();
         checkpoints.restored(state);
         scheduleAfter(state);
         barrier.takeOver(CheckpointStates.snapshot(state));
-        io.restored(host);
+        io.restored(executor);
         nextTransferMicros = nowMicros + 2 * config.order().statusMicros();
-        events.add(new Event.Restored(state.checkpoint(), Rosters.current(host), Rosters.next(host)));
+        events.add(new Event.Restored(state.checkpoint(), Rosters.current(executor), Rosters.next(executor)));
 
-        performTransfer(transfer.use(host.archive(), nowMicros));
+        performTransfer(transfer.use(executor.archive(), nowMicros));
     }
 }

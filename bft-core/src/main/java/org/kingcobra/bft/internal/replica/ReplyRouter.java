@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * Decides which answers and leader hints a replica sends to clients (rule 23). It keeps the latest batches, so that a
- * client that asks later still gets an answer with the batch's signature. One thread at a time.
+ * client that asks later still gets an answer with the batch's signature. This class is not thread-safe.
  */
 public final class ReplyRouter {
     /** The memory for answers that a client may still ask for. The newest batch is kept whatever its size. */
@@ -147,7 +147,7 @@ public final class ReplyRouter {
         }
     }
 
-    /** The batch's envelopes that went to the leader alone and are done with, by digest. */
+    /** The batch's finished envelopes that went to the leader alone, by digest. */
     private static Map<ByteString, Routing> routed(DecidedBatch batch, Execution execution) {
         Map<ByteString, Routing> routed = new LinkedHashMap<>();
         for (int i = 0; i < batch.envelopes().size(); i++) {

@@ -1,10 +1,10 @@
 package org.kingcobra.bft.internal.replica;
 
 /**
- * What a replica keeps in memory because of what others did, each within a bound that its settings give (rule 9).
+ * The memory that others can make a replica use. Its settings bound each count (rule 9).
  *
- * @param pendingEnvelopes that wait for their order
- * @param openSequences of which it keeps votes or batches
- * @param states of checkpoints that are not known to be stable yet, and those that are kept for others
+ * @param pendingEnvelopes the envelopes in the pool
+ * @param openSequences the sequences for which the replica keeps votes or batches
+ * @param states the states of checkpoints that are not stable yet, and those that are kept for peers
  */
 public record ResourceUsage(int pendingEnvelopes, int openSequences, int states) {}

@@ -20,13 +20,16 @@ import org.kingcobra.bft.state.Archive.FileId;
  * Each file proves itself against a root in the state, so any peer will do.
  */
 final class ArchiveRepair {
-    /** A check verifies the newest files up to this size. Of older ones it sees the length; scrubbing does the rest. */
+    /**
+     * A check verifies the newest files up to this size. For older files it reads only the length, and scrubbing does
+     * the rest.
+     */
     private static final long VERIFIED_BYTES = 16 << 20;
 
-    /** One step reads about so much. */
+    /** The approximate size that one step reads. */
     private static final long STEP_BYTES = 1 << 20;
 
-    /** What it costs to open a file, as bytes read. */
+    /** The cost of opening a file, as bytes read. */
     private static final long OPEN_BYTES = 16 << 10;
 
     private static final int MISSING_MAX = 64;
@@ -87,7 +90,7 @@ final class ArchiveRepair {
     }
 
     void advance(long nowMicros) {
-        if (reportLost()) { // Only a walk from the top tells whether the state needs that file.
+        if (reportLost()) { // Only a walk from the top shows whether the state needs that file.
             unchecked.clear();
             unchecked.addAll(archive.topFiles());
         }
@@ -141,7 +144,7 @@ final class ArchiveRepair {
         }
     }
 
-    /** On a peer that has answered or is late, if the disk has room: ask it for the next missing file. */
+    /** On a peer that has answered or is late, if the disk is not full: ask it for the next missing file. */
     private void fetch(long nowMicros) {
         if (nowMicros >= warnMicros) {
             warnMicros = nowMicros + WARNING_MICROS;

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.GroupSize;
 
-/** Which checkpoints the others have: one answer of each counts, the latest. */
+/** A poll of the peers' newest checkpoints. Only the latest answer of each peer counts. */
 final class CheckpointPoll {
     private final GroupSize group;
     private final TreeMap<Integer, Optional<Certificate>> answers = new TreeMap<>();
@@ -31,16 +31,16 @@ final class CheckpointPoll {
         return answers.containsKey(replica);
     }
 
-    /** The highest checkpoint that was named, not counting what certain replicas say, unless there are no others. */
-    Optional<Certificate> highest(Set<Integer> but) {
-        boolean areAll = but.containsAll(answers.keySet());
+    /** The highest announced checkpoint. The answers of the ignored replicas count only if there are no others. */
+    Optional<Certificate> highest(Set<Integer> ignored) {
+        boolean areAll = ignored.containsAll(answers.keySet());
         return answers.entrySet().stream()
-                .filter(answer -> areAll || !but.contains(answer.getKey()))
+                .filter(answer -> areAll || !ignored.contains(answer.getKey()))
                 .flatMap(answer -> answer.getValue().stream())
                 .reduce((first, second) -> first.sequence() >= second.sequence() ? first : second);
     }
 
-    /** Of so many replicas one at least is correct. */
+    /** f+1: the number of replicas that includes a correct one. */
     int oneCorrect() {
         return group.oneCorrect();
     }

@@ -24,53 +24,63 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
-/** The taking of one checkpoint's state, from several donors in turn: each chunk is asked of one, and of the next if it fails. */
+/**
+ * The download of one checkpoint's state from several donors. Each chunk is requested from one donor, and from the next
+ * if that fails.
+ */
 final class Download {
-    /** How often every donor may be late before other donors are looked for: in a row, or at all if none of them needs to be correct. */
+    /**
+     * The download fails when every donor was late more often than this. A timely answer resets a donor's count only
+     * while f+1 donors are left.
+     */
     private static final int MISSES_MAX = 4;
 
     private static final int MANIFEST = -1;
 
-    /** What a donor that has nothing to do is asked for, too, and when. */
+    /** A request that is repeated to an idle donor, and the time for it. */
     private record Repeat(int index, int donor, long atMicros) {}
 
     private final Certificate target;
     private final List<Integer> donors;
-    private final Set<Integer> namedBy;
+    private final Set<Integer> announcedBy;
     private final int oneCorrect;
     private final int fanOut;
     private final int inFlightMax;
     private final long usualMicros;
     private final long timeoutMicros;
     private final TreeMap<Digest, Page> verified;
-    /** What is asked for, of which donors, and since when. */
+    /** The open requests: the time of each, by chunk and donor. */
     private final TreeBasedTable<Integer, Integer, Long> inFlight = TreeBasedTable.create();
 
-    /** Of what the manifest names and is not there yet, where it stands first. */
+    /** The digests of the missing chunks, each with its first position in the state. */
     private final TreeMap<Digest, Integer> missing = new TreeMap<>();
-    /** Places of missing chunks for which nobody is asked at the moment. */
+    /** The positions of missing chunks that have no open request. */
     private final TreeSet<Integer> unasked = new TreeSet<>();
 
     private final Consumer<TransferEffect> effects;
     private Optional<Manifest> manifest = Optional.empty();
-    /** The digests of all chunks as far as they are known: first those of the index, and by these those of the pages. */
+    /**
+     * The digests of all chunks as far as they are known. The index chunks come first, and supply the digests of the
+     * pages.
+     */
     private @Nullable Digest[] chunks = {};
 
     private int unknownIndexes;
 
-    private boolean isGettingOn;
-    private boolean isGone;
+    private boolean hasProgressed;
+    private boolean isSnapshotDiscarded;
     private int turn;
-    /** How often each donor was late. The most punctual one is asked first. */
+    /** The number of timeouts of each donor. The donor with the fewest is asked first. */
     private final TreeMap<Integer, Integer> misses = new TreeMap<>();
 
-    /** Of donors that were late, how many questions each may have at a time: a slow link is not to be filled with repeats. */
+    /** The limit of open requests for each donor that was late. It keeps repeats from filling a slow link. */
     private final TreeMap<Integer, Integer> pace = new TreeMap<>();
 
     /**
-     * @param doublings of the time that a donor is given
-     * @param verified chunks, for this or another checkpoint; what states have in common is not asked for again
-     * @param effects where this puts what is to be done
+     * @param doublings the doublings of a donor's timeout
+     * @param verified the verified chunks of this or another checkpoint. Chunks that states share are not requested
+     *     again
+     * @param effects receives the effects
      */
     Download(
             Certificate target,
@@ -81,7 +91,7 @@ final class Download {
             Consumer<TransferEffect> effects) {
         this.target = target;
         this.donors = new ArrayList<>(poll.donors(target));
-        this.namedBy = ImmutableSet.copyOf(donors);
+        this.announcedBy = ImmutableSet.copyOf(donors);
         this.oneCorrect = poll.oneCorrect();
         this.fanOut = Snapshot.fanOut(settings.chunkBytes());
         this.inFlightMax = settings.chunksInFlight();
@@ -91,45 +101,45 @@ final class Download {
         this.effects = effects;
     }
 
-    /** Verified chunks by what they are. */
+    /** Verified chunks by their digests. */
     record Verified(TreeMap<Digest, Page> byDigest) {}
 
     Certificate target() {
         return target;
     }
 
-    /** Who said that they have it. */
-    Set<Integer> namedBy() {
-        return namedBy;
+    /** The replicas that announced the checkpoint. */
+    Set<Integer> announcedBy() {
+        return announcedBy;
     }
 
-    /** Otherwise all that announced it may be faulty. */
+    /** Whether f+1 replicas announced the checkpoint. Otherwise all its donors may be faulty. */
     boolean isAnnouncedByCorrectDonor() {
-        return namedBy.size() >= oneCorrect;
+        return announcedBy.size() >= oneCorrect;
     }
 
-    private boolean isACorrectOneLeft() {
+    private boolean isCorrectDonorLeft() {
         return donors.size() >= oneCorrect;
     }
 
-    /** If all remaining donors may be faulty, the others have a newer state. Then nobody gets extra time. */
+    /** If all remaining donors may be faulty, the others have a newer state. Then no donor gets extra time. */
     private long timeoutMicros() {
-        return isAnnouncedByCorrectDonor() && !isACorrectOneLeft() ? usualMicros : timeoutMicros;
+        return isAnnouncedByCorrectDonor() && !isCorrectDonorLeft() ? usualMicros : timeoutMicros;
     }
 
-    /** Whether nobody is left, or willing, to go on with. */
-    boolean isHopeless() {
+    /** Whether no donor is left, or all of them were late too often. */
+    boolean hasFailed() {
         return donors.isEmpty() || fewestMisses() > MISSES_MAX;
     }
 
-    /** Whether donors are there and nothing came of them in time: they may need more of it. */
-    boolean isTooSoon() {
-        return !donors.isEmpty() && !isGettingOn;
+    /** Whether donors are left but no chunk has arrived in time. They may need a longer timeout. */
+    boolean needsLongerTimeout() {
+        return !donors.isEmpty() && !hasProgressed;
     }
 
-    /** Whether those who have left had the state no more: that says nothing of how long they need. */
-    boolean isGone() {
-        return donors.isEmpty() && isGone;
+    /** Whether no donor is left and one of them had discarded the snapshot. The timeout then stays as it is. */
+    boolean isSnapshotDiscarded() {
+        return donors.isEmpty() && isSnapshotDiscarded;
     }
 
     private int fewestMisses() {
@@ -161,13 +171,13 @@ final class Download {
         return Math.min(late, repeat().map(Repeat::atMicros).orElse(Long.MAX_VALUE));
     }
 
-    /** Asks for what is missing, and again for what was not answered in time. */
+    /** Requests the missing chunks, and repeats the requests that have timed out. */
     void advance(long nowMicros) {
-        giveUp(asked -> asked.getValue() + timeoutMicros() <= nowMicros).forEach(this::wasLate);
+        cancel(asked -> asked.getValue() + timeoutMicros() <= nowMicros).forEach(this::wasLate);
         if (manifest.isEmpty() && inFlight.isEmpty()) {
             nextDonor().ifPresent(donor -> ask(MANIFEST, donor, nowMicros));
         }
-        askWhatIsUnasked(nowMicros);
+        requestMissingChunks(nowMicros);
         Optional<Repeat> next = repeat();
         while (next.isPresent() && next.get().atMicros() <= nowMicros) {
             ask(next.get().index(), next.get().donor(), nowMicros);
@@ -175,7 +185,7 @@ final class Download {
         }
     }
 
-    private void askWhatIsUnasked(long nowMicros) {
+    private void requestMissingChunks(long nowMicros) {
         while (!unasked.isEmpty() && inFlight.rowKeySet().size() < inFlightMax) {
             OptionalInt donor = nextDonor();
             if (donor.isEmpty()) {
@@ -186,7 +196,7 @@ final class Download {
     }
 
     /**
-     * On an idle donor, if nothing is left to ask for: ask it for an overdue chunk. So a silent donor delays nobody.
+     * On an idle donor, if every chunk is requested: ask it for an overdue chunk. So a silent donor causes no delay.
      */
     private Optional<Repeat> repeat() {
         Optional<Integer> idle = donors.stream()
@@ -216,18 +226,18 @@ final class Download {
         return (inFlightMax + donors.size() - 1) / Math.max(1, donors.size());
     }
 
-    /** Questions that nobody will answer any more, or that nobody is to be believed about; of whom they were asked. */
-    private Set<Integer> giveUp(Predicate<Map.Entry<Integer, Long>> inVain) {
-        TreeSet<Integer> of = new TreeSet<>();
+    /** Cancels the matching requests, and returns their donors. */
+    private Set<Integer> cancel(Predicate<Map.Entry<Integer, Long>> isCancelled) {
+        TreeSet<Integer> affected = new TreeSet<>();
         for (int index : ImmutableSet.copyOf(inFlight.rowKeySet())) {
             Map<Integer, Long> asked = inFlight.row(index);
-            asked.entrySet().stream().filter(inVain).map(Map.Entry::getKey).forEach(of::add);
-            asked.entrySet().removeIf(inVain);
+            asked.entrySet().stream().filter(isCancelled).map(Map.Entry::getKey).forEach(affected::add);
+            asked.entrySet().removeIf(isCancelled);
             if (asked.isEmpty() && index != MANIFEST) {
                 unasked.add(index);
             }
         }
-        return of;
+        return affected;
     }
 
     private void ask(int index, int donor, long nowMicros) {
@@ -257,7 +267,7 @@ final class Download {
         return late;
     }
 
-    /** What proves itself is taken also from a donor that is late: nobody knows how long messages take. */
+    /** A valid manifest is accepted even from a late donor, because message delays have no known bound. */
     void received(int from, TransferMessage.FoundManifest answer) {
         if (answer.sequence() != target.sequence() || manifest.isPresent() || !donors.contains(from)) {
             return;
@@ -276,8 +286,9 @@ final class Download {
         }
         inFlight.row(index).clear();
         unasked.remove(index);
-        if (isACorrectOneLeft()) { // else liars could give a chunk now and then, and hold up for hours whom others
-            // would help at once
+        if (isCorrectDonorLeft()) { // Otherwise faulty donors could send a chunk now and then, and stall for hours a
+                                    // replica that others would
+            // serve at once.
             misses.remove(from);
         }
     }
@@ -292,7 +303,7 @@ final class Download {
         forgetOthers();
     }
 
-    /** The state has this chunk. If nobody has given or been asked for an equal one, somebody is to be asked. */
+    /** Notes the digest of a chunk. The chunk is requested, unless an equal one is already here or requested. */
     private void expect(int chunk, Digest digest) {
         chunks[chunk] = digest;
         if (verified.containsKey(digest)) {
@@ -302,7 +313,7 @@ final class Download {
         }
     }
 
-    /** An index chunk is there: it tells which pages to expect. */
+    /** On a verified index chunk: expect the pages whose digests it lists. */
     private void readIfIndex(int chunk) {
         int pages = manifest.orElseThrow().pages();
         if (chunk < pages) {
@@ -334,14 +345,14 @@ final class Download {
         Digest expected = Objects.requireNonNull(chunks[chunk]);
         if (Digest.of(answer.bytes()).equals(expected)) {
             answered(from, chunk);
-            isGettingOn = true;
+            hasProgressed = true;
             missing.remove(expected);
             verified.put(expected, Page.of(answer.bytes()));
             if (chunk >= manifest.orElseThrow().pages()) {
                 readAllEqualTo(expected);
             }
         } else if (wasAsked(from, chunk)) {
-            exclude(from, "chunk " + chunk + " of checkpoint " + target.sequence() + ", which is not so");
+            exclude(from, "chunk " + chunk + " of checkpoint " + target.sequence() + ", which has the wrong digest");
         }
     }
 
@@ -365,21 +376,21 @@ final class Download {
         return inFlight.contains(index, from);
     }
 
-    /** Who says so is believed about itself: it is not asked on, and that is all. */
+    /** On GONE: stop asking this donor. This is not held against it. */
     void received(int from, TransferMessage.Gone answer) {
         if (answer.sequence() == target.sequence() && donors.contains(from)) {
-            isGone = true;
+            isSnapshotDiscarded = true;
             leaveOut(from);
         }
     }
 
     private void leaveOut(int donor) {
         donors.remove((Integer) donor);
-        giveUp(asked -> asked.getKey() == donor);
+        cancel(asked -> asked.getKey() == donor);
     }
 
-    private void exclude(int donor, String gave) {
+    private void exclude(int donor, String description) {
         leaveOut(donor);
-        effects.accept(new TransferEffect.Suspect(donor, "gave " + gave));
+        effects.accept(new TransferEffect.Suspect(donor, "sent " + description));
     }
 }

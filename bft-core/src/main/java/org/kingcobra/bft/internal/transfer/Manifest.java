@@ -8,13 +8,14 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The top of a tree over a state: its digest is what a checkpoint's signers sign. It has the digests of the state's pages; where these are
- * many, it has those of the index chunks, which have those of the pages. So each chunk can be verified by itself, whoever gives it, and
- * the manifest of 100 GB takes 25 KB.
+ * The top of a hash tree over a state. A CHECKPOINT signs its digest. It lists the digests of the pages, or for a large
+ * state the digests of index chunks, which list those of the pages. So each chunk can be verified alone, and the
+ * manifest of 100 GB takes 25 KB.
  *
- * @param summary what else is to be proved of the state: digests of its parts, the head of the chain of commands
- * @param pages how many the state has: chunks 0 to pages-1. The index chunks, if there are any, follow
- * @param digests as many as pages, or fewer: then they are of index chunks
+ * @param summary the other certified facts about the state: the digests of its parts, and the head of the chain of
+ *     commands
+ * @param pages the number of pages, which are chunks 0 to pages-1. Any index chunks follow
+ * @param digests one for each page, or else one for each index chunk
  */
 public record Manifest(ByteString summary, int pages, List<Digest> digests) {
     /** The most pages a state may have. */
@@ -42,17 +43,17 @@ public record Manifest(ByteString summary, int pages, List<Digest> digests) {
                 summary.size());
     }
 
-    /** The number of the first chunk of which it has the digest. */
+    /** The number of the first chunk whose digest this manifest lists. */
     int firstChunk() {
         return digests.size() < pages ? pages : 0;
     }
 
-    /** How many chunks there are: pages and index. */
+    /** The number of chunks: pages and index chunks. */
     int chunks() {
         return firstChunk() + digests.size();
     }
 
-    /** Of its parts. */
+    /** The size of the summary and the digests. */
     long bytes() {
         return summary.size() + (long) Digest.BYTES * digests.size();
     }

@@ -10,15 +10,18 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
 /**
- * The state of a stable checkpoint, as this replica can give it to others.
+ * The state of a stable checkpoint, in the form that peers can fetch.
  *
- * @param index the chunks that hold the digests of the pages; none where the manifest has room for these
+ * @param index the chunks that hold the digests of the pages; empty if the manifest holds them itself
  */
 public record Snapshot(Certificate checkpoint, StateImage state, List<Page> index) {
-    /** Digests in an index chunk at least, however small chunks are. */
+    /** The least number of digests in an index chunk, however small chunks are. */
     private static final int FAN_OUT_MIN = 16;
 
-    /** The index chunks of a state, each with as many digests of pages as fit into a chunk; none where one would do. */
+    /**
+     * The index chunks of a state, each with as many digests of pages as fit. The list is empty if one chunk would hold
+     * all.
+     */
     public static List<Page> index(List<Page> pages, int chunkBytes) {
         int fanOut = fanOut(chunkBytes);
         List<Page> index = new ArrayList<>();
@@ -33,12 +36,12 @@ public record Snapshot(Certificate checkpoint, StateImage state, List<Page> inde
         return index;
     }
 
-    /** How many digests an index chunk holds. */
+    /** The number of digests in an index chunk. */
     static int fanOut(int chunkBytes) {
         return Math.max(FAN_OUT_MIN, chunkBytes / Digest.BYTES);
     }
 
-    /** What is signed of a state. */
+    /** The manifest of a state, whose digest a CHECKPOINT signs. */
     public static Manifest manifest(StateImage state, List<Page> index) {
         List<Digest> digests = new ArrayList<>();
         for (Page page : index.isEmpty() ? state.pages() : index) {

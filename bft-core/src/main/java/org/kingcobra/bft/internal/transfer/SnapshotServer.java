@@ -18,13 +18,16 @@ import org.kingcobra.bft.state.Page;
  * TransferSettings#snapshotsMax}.
  */
 final class SnapshotServer {
-    /** What one peer is given in the time that it waits for an answer, in chunks. */
-    private static final int PIECES_PER_PERIOD = 1024;
+    /** The most chunks that one peer gets in the timeout of one answer. */
+    private static final int CHUNKS_PER_PERIOD = 1024;
 
-    /** So many small answers count as much as one chunk. */
+    /** This number of small answers weighs as much as one chunk. */
     private static final int SMALL_ANSWERS = 8;
 
-    /** A byte of an archive file counts so many times, because the replica's thread reads and hashes it first. */
+    /**
+     * The weight of a byte of an archive file. It is higher, because the replica's thread reads and hashes the file
+     * first.
+     */
     private static final long FILE_BYTE_WEIGHT = 4;
 
     private record Asked(long sequence, long atMicros) {}
@@ -34,14 +37,14 @@ final class SnapshotServer {
     private final PeerRateLimit rateLimit;
     private final Consumer<TransferEffect> effects;
     private final TreeMap<Long, Snapshot> kept = new TreeMap<>();
-    /** By peer, what it has asked for last. */
+    /** The snapshot that each peer has requested last. */
     private final TreeMap<Integer, Asked> asked = new TreeMap<>();
 
-    /** @param effects where this puts what is to be done */
+    /** @param effects receives the effects */
     SnapshotServer(TransferSettings settings, Consumer<TransferEffect> effects) {
         this.timeoutMicros = TransferSettings.ASKED_PERIODS * settings.answerMicros();
         this.leastBytes = Math.max(1, settings.chunkBytes() / SMALL_ANSWERS);
-        this.rateLimit = new PeerRateLimit((long) PIECES_PER_PERIOD * settings.chunkBytes(), settings.answerMicros());
+        this.rateLimit = new PeerRateLimit((long) CHUNKS_PER_PERIOD * settings.chunkBytes(), settings.answerMicros());
         this.effects = effects;
     }
 
@@ -50,13 +53,13 @@ final class SnapshotServer {
         int old = kept.size() - TransferSettings.SNAPSHOTS_KEPT;
         Iterator<Long> oldestFirst = kept.keySet().iterator();
         for (int i = 0; i < old; i++) {
-            if (!isBeingTaken(oldestFirst.next(), nowMicros)) {
+            if (!isBeingFetched(oldestFirst.next(), nowMicros)) {
                 oldestFirst.remove();
             }
         }
     }
 
-    private boolean isBeingTaken(long sequence, long nowMicros) {
+    private boolean isBeingFetched(long sequence, long nowMicros) {
         return asked.values().stream()
                 .anyMatch(last -> last.sequence() == sequence && nowMicros - last.atMicros() < timeoutMicros);
     }
@@ -65,7 +68,7 @@ final class SnapshotServer {
         return kept.size();
     }
 
-    /** The chunks of the newest state, by what they are. */
+    /** Adds the chunks of the newest snapshot, by their digests. */
     void addChunksTo(Map<Digest, Page> verified) {
         if (!kept.isEmpty()) {
             Snapshot newest = kept.lastEntry().getValue();
@@ -74,7 +77,7 @@ final class SnapshotServer {
         }
     }
 
-    /** Of all these states. */
+    /** The pages of all kept snapshots. */
     Stream<Page> pages() {
         return kept.values().stream().flatMap(snapshot -> snapshot.state().pages().stream());
     }
@@ -87,23 +90,23 @@ final class SnapshotServer {
 
     void askedForManifest(int peer, long sequence, long nowMicros) {
         Optional<Manifest> found = askedFor(peer, sequence, nowMicros).map(Snapshot::manifest);
-        found.ifPresent(manifest ->
-                give(peer, new TransferMessage.FoundManifest(sequence, manifest), manifest.bytes(), nowMicros));
+        found.ifPresent(manifest -> sendWithinLimit(
+                peer, new TransferMessage.FoundManifest(sequence, manifest), manifest.bytes(), nowMicros));
     }
 
     void askedForChunk(int peer, TransferMessage.AskChunk question, long nowMicros) {
         long sequence = question.sequence();
         int index = question.index();
         Optional<ByteString> found = askedFor(peer, sequence, nowMicros).flatMap(state -> state.chunk(index));
-        found.ifPresent(
-                bytes -> give(peer, new TransferMessage.FoundChunk(sequence, index, bytes), bytes.size(), nowMicros));
+        found.ifPresent(bytes ->
+                sendWithinLimit(peer, new TransferMessage.FoundChunk(sequence, index, bytes), bytes.size(), nowMicros));
     }
 
     /** Reading and verifying a file costs time, so the limit applies first. */
     void askedForFile(int peer, Digest root, Archive archive, long nowMicros) {
         if (rateLimit.take(peer, leastBytes, nowMicros)) {
             archive.file(root)
-                    .ifPresent(file -> give(
+                    .ifPresent(file -> sendWithinLimit(
                             peer,
                             new TransferMessage.FoundFile(root, file),
                             FILE_BYTE_WEIGHT * file.size(),
@@ -117,12 +120,12 @@ final class SnapshotServer {
         if (found.isPresent()) {
             asked.put(peer, new Asked(sequence, nowMicros));
         } else {
-            give(peer, new TransferMessage.Gone(sequence), 0, nowMicros);
+            sendWithinLimit(peer, new TransferMessage.Gone(sequence), 0, nowMicros);
         }
         return found.filter(state -> rateLimit.take(peer, 0, nowMicros));
     }
 
-    private void give(int to, TransferMessage answer, long bytes, long nowMicros) {
+    private void sendWithinLimit(int to, TransferMessage answer, long bytes, long nowMicros) {
         if (rateLimit.take(to, Math.max(bytes, leastBytes), nowMicros)) {
             send(to, answer);
         }

@@ -16,9 +16,9 @@ import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.Page;
 
 /**
- * One replica's part in giving and taking states: {@code step(event) -> effects}. The target is the highest checkpoint that Q
- * replicas name; chunks come from several donors, and each is verified against what a quorum has signed (rule 14). One
- * thread at a time.
+ * One replica's part in serving and fetching states: {@code step(event) -> effects}. The target is the highest
+ * checkpoint in the answers of Q replicas. Chunks come from several donors, and each is verified against the digest
+ * that a quorum has signed (rule 14). This class is not thread-safe.
  */
 public final class StateTransfer {
     private static final int DOUBLINGS_MAX = 6;
@@ -33,18 +33,20 @@ public final class StateTransfer {
     private Optional<Download> download = Optional.empty();
     private Optional<ArchiveRepair> repair = Optional.empty();
     private long wantedSequence;
-    /** Of the last state that was taken: no other than a newer one is of use where the wanted one cannot be had. */
-    private long takenSequence;
+    /**
+     * The sequence of the last fetched state. If the wanted state is unavailable, only a newer state than this helps.
+     */
+    private long fetchedSequence;
     /** The only donors of a failed download. The next try ignores checkpoints that only they announce. */
     private Set<Integer> failed = ImmutableSortedSet.of();
 
-    /** Of the time that a donor is given: nobody knows how long messages take. */
+    /** The doublings of a donor's timeout. It grows, because message delays have no known bound. */
     private int doublings;
 
     /** The same for a checkpoint whose donors may all be faulty. They cannot lengthen the wait for others. */
     private int doublingsForFew;
 
-    private boolean isAskingAnew;
+    private boolean isPollingAgain;
     private boolean countsItself = true;
     private long askAgainMicros = Long.MAX_VALUE;
     private long nowMicros;
@@ -75,9 +77,9 @@ public final class StateTransfer {
         return want(0, atMicros);
     }
 
-    /** Others have a stable checkpoint of at least this sequence, and this replica needs its state. */
+    /** Fetches a state of at least this checkpoint's sequence. */
     public List<TransferEffect> need(Certificate checkpoint, long atMicros) {
-        countsItself = true; // what is wanted is known: fewer answers can lead no further back
+        countsItself = true; // The wanted sequence is known, so one answer less cannot lead to an older state.
         return want(checkpoint.sequence(), atMicros);
     }
 
@@ -88,12 +90,12 @@ public final class StateTransfer {
         return tick(atMicros);
     }
 
-    /** Whether all archive files of the state are there, as far as is known. */
+    /** Whether all archive files of the state are present, as far as they are checked. */
     public boolean hasArchive() {
         return repair.isEmpty() || repair.get().isComplete();
     }
 
-    /** This replica can give the state of a stable checkpoint from now on. */
+    /** Serves the state of a stable checkpoint to peers from now on. */
     public void keep(Snapshot snapshot) {
         server.keep(snapshot, nowMicros);
         scrub();
@@ -104,7 +106,7 @@ public final class StateTransfer {
         repair.ifPresent(files -> files.scrub(nowMicros));
     }
 
-    /** How many states this replica keeps for others. */
+    /** The number of states that this replica keeps for its peers. */
     public int snapshots() {
         return server.size();
     }
@@ -114,7 +116,7 @@ public final class StateTransfer {
         return server.pages();
     }
 
-    /** From an authenticated peer. */
+    /** Handles a message from an authenticated peer. */
     public List<TransferEffect> received(int peer, TransferMessage message, long atMicros) {
         nowMicros = atMicros;
         onMessage(peer, message);
@@ -122,8 +124,8 @@ public final class StateTransfer {
     }
 
     /**
-     * Answers a backup's question at once, under the quota of the asker. The answer is empty if that is used up, or if the message
-     * is no question.
+     * Answers a backup's request at once, under the asker's quota. The answer is empty if the quota is used up, or if
+     * the message is no request.
      */
     public Optional<TransferMessage> answer(int asker, TransferMessage question, long atMicros) {
         nowMicros = atMicros;
@@ -140,7 +142,7 @@ public final class StateTransfer {
         return answers.stream().findFirst().map(sent -> ((TransferEffect.Send) sent).message());
     }
 
-    /** The time that {@link #nextWakeMicros()} named has come. */
+    /** The time from {@link #nextWakeMicros()} has come. */
     public List<TransferEffect> tick(long atMicros) {
         nowMicros = atMicros;
         return advance();
@@ -157,7 +159,7 @@ public final class StateTransfer {
         return download.isPresent();
     }
 
-    /** Whether a state is being looked for or taken. */
+    /** Whether a poll or a download is running. */
     public boolean isUnderWay() {
         return poll.isPresent() || download.isPresent();
     }
@@ -232,7 +234,7 @@ public final class StateTransfer {
         }
         Optional<Certificate> target = answers.highest(failed).filter(known -> known.sequence() >= wantedSequence);
         if (target.isPresent()) {
-            take(target.get(), answers);
+            startDownload(target.get(), answers);
         } else if (wantedSequence == 0
                 && answers.highest(ImmutableSortedSet.of()).isEmpty()) {
             finish();
@@ -240,9 +242,9 @@ public final class StateTransfer {
         }
     }
 
-    private void take(Certificate target, CheckpointPoll answers) {
+    private void startDownload(Certificate target, CheckpointPoll answers) {
         poll = Optional.empty();
-        isAskingAnew = false;
+        isPollingAgain = false;
         askAgainMicros = Long.MAX_VALUE;
         boolean isAnnouncedByCorrectDonor = answers.donors(target).size() >= answers.oneCorrect();
         if (!isAnnouncedByCorrectDonor) {
@@ -262,12 +264,12 @@ public final class StateTransfer {
      * state is better than none.
      */
     private void pollAgain(CheckpointPoll answers) {
-        Optional<Certificate> older = answers.highest(failed).filter(known -> known.sequence() > takenSequence);
-        if (isEnough(answers) && isAskingAnew && older.isPresent()) {
-            take(older.get(), answers);
+        Optional<Certificate> older = answers.highest(failed).filter(known -> known.sequence() > fetchedSequence);
+        if (isEnough(answers) && isPollingAgain && older.isPresent()) {
+            startDownload(older.get(), answers);
         } else if (isEnough(answers)) {
-            failed = isAskingAnew ? ImmutableSortedSet.of() : failed;
-            isAskingAnew = true;
+            failed = isPollingAgain ? ImmutableSortedSet.of() : failed;
+            isPollingAgain = true;
             ask();
         } else {
             askSilentPeers();
@@ -278,20 +280,20 @@ public final class StateTransfer {
         running.advance(nowMicros);
         Optional<TransferEffect.Install> result = running.result();
         if (result.isPresent()) {
-            taken(running.target().sequence());
+            onFetched(running.target().sequence());
             effects.add(result.get());
-        } else if (running.isHopeless()) {
+        } else if (running.hasFailed()) {
             if (running.isAnnouncedByCorrectDonor()) {
                 doublings = doublingsAfter(running, doublings);
             } else {
-                failed = failedWith(running.namedBy());
+                failed = failedWith(running.announcedBy());
                 doublingsForFew = doublingsAfter(running, doublingsForFew);
             }
             ask();
         }
     }
 
-    /** Remembers up to f donors together. Otherwise two faulty ones could take turns. */
+    /** Remembers up to f donors together. Otherwise two faulty ones could startDownload turns. */
     private Set<Integer> failedWith(Set<Integer> donors) {
         Set<Integer> all = ImmutableSortedSet.<Integer>naturalOrder()
                 .addAll(failed)
@@ -300,15 +302,15 @@ public final class StateTransfer {
         return all.size() < size().oneCorrect() ? all : donors;
     }
 
-    private static int doublingsAfter(Download inVain, int doublings) {
-        if (inVain.isTooSoon()) {
+    private static int doublingsAfter(Download failed, int doublings) {
+        if (failed.needsLongerTimeout()) {
             return Math.min(doublings + 1, DOUBLINGS_MAX);
         }
-        return inVain.isGone() ? doublings : 0;
+        return failed.isSnapshotDiscarded() ? doublings : 0;
     }
 
-    private void taken(long sequence) {
-        takenSequence = Math.max(takenSequence, sequence);
+    private void onFetched(long sequence) {
+        fetchedSequence = Math.max(fetchedSequence, sequence);
         if (sequence >= wantedSequence) {
             finish();
         } else {
@@ -321,7 +323,7 @@ public final class StateTransfer {
         download = Optional.empty();
         verified.byDigest().clear();
         failed = ImmutableSortedSet.of();
-        isAskingAnew = false;
+        isPollingAgain = false;
         askAgainMicros = Long.MAX_VALUE;
         wantedSequence = 0;
         doublings = 0;

@@ -14,7 +14,7 @@ import org.kingcobra.bft.internal.wire.NewestCheckpointProto;
 import org.kingcobra.bft.internal.wire.TransferMessageProto;
 import org.kingcobra.bft.model.Digest;
 
-/** Messages as bytes. Decoding is total: a message, or nothing. */
+/** Encodes and decodes the messages of state transfer. Decoding never throws: malformed bytes give an empty result. */
 public final class TransferCodec {
     private TransferCodec() {}
 

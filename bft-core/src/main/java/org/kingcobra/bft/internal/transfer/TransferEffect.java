@@ -2,25 +2,25 @@ package org.kingcobra.bft.internal.transfer;
 
 import org.kingcobra.bft.internal.message.Certificate;
 
-/** What a step of state transfer asks of its surroundings. */
+/** An action that a step of state transfer requests. */
 public sealed interface TransferEffect {
-    /** To one other replica; may get lost. */
+    /** Sends a message to one other replica. It may get lost. */
     record Send(int to, TransferMessage message) implements TransferEffect {}
 
     /** Sends a certificate to all, because at most f announced it. Its signers can then serve the state. */
     record Show(Certificate checkpoint) implements TransferEffect {}
 
-    /** The state of a checkpoint, verified chunk by chunk: it takes the place of the replica's own. */
+    /** Replaces the replica's state with a checkpoint's, of which every chunk is verified. */
     record Install(Snapshot state) implements TransferEffect {}
 
     /** Q replicas were asked, and none has a checkpoint that would help. */
     record NothingNewer() implements TransferEffect {}
 
-    /** A donor sent what the certificate contradicts. It is faulty, but this replica cannot prove that. */
+    /** A donor has sent data that contradicts the certificate. It is faulty, but this replica cannot prove that. */
     record Suspect(int donor, String why) implements TransferEffect {}
 
     /**
-     * The operator should hear of this.
+     * A warning for the operator.
      *
      * @param isDamage whether it is about a file that was here, and is damaged or gone
      */

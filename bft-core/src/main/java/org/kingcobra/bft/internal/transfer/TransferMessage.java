@@ -5,27 +5,27 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
 
-/** What replicas say to each other about states. Nothing of it is believed that a certificate does not prove. */
+/** A message of state transfer. The receiver verifies all content against a certificate. */
 public sealed interface TransferMessage {
-    /** Which is your newest stable checkpoint? */
+    /** Requests the receiver's newest stable checkpoint. */
     record AskCheckpoint() implements TransferMessage {}
 
     /** The sender's newest stable checkpoint; none for the genesis. */
     record NewestCheckpoint(Optional<Certificate> certificate) implements TransferMessage {}
 
-    /** What does the state of this checkpoint consist of? */
+    /** Requests the manifest of a checkpoint's state. */
     record AskManifest(long sequence) implements TransferMessage {}
 
-    /** What it consists of. */
+    /** The manifest of a checkpoint's state. */
     record FoundManifest(long sequence, Manifest manifest) implements TransferMessage {}
 
-    /** Asks for one chunk of it. */
+    /** Requests one chunk of a checkpoint's state. */
     record AskChunk(long sequence, int index) implements TransferMessage {}
 
-    /** One chunk of it. */
+    /** One chunk of a checkpoint's state. */
     record FoundChunk(long sequence, int index, ByteString bytes) implements TransferMessage {}
 
-    /** The sender has not, or no more, the state of this checkpoint, of which it was asked for something. */
+    /** The sender does not hold the requested checkpoint's state. */
     record Gone(long sequence) implements TransferMessage {}
 
     /** Asks for the archive file with this Merkle root. A replica that lacks it does not reply. */
@@ -37,6 +37,6 @@ public sealed interface TransferMessage {
     /** Asks for the links after the newest configuration that the sender knows. */
     record AskLinks(long known) implements TransferMessage {}
 
-    /** One page of the chain of configurations. It proves itself. */
+    /** One page of the configuration chain. The receiver verifies its signatures. */
     record FoundLinks(ByteString page) implements TransferMessage {}
 }

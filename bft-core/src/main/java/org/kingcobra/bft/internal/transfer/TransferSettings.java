@@ -3,22 +3,22 @@ package org.kingcobra.bft.internal.transfer;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * How states are given and taken.
+ * The parameters of state transfer.
  *
- * @param chunkBytes size of a chunk on average, none is larger than twice that; equal on all replicas, since checkpoints are signed
- *     over chunks
+ * @param chunkBytes the average size of a chunk; none is larger than twice that. It must be equal on all replicas,
+ *     because checkpoints are signed over chunks
  * @param answerMicros how long a donor may take before another is asked
- * @param chunksInFlight chunks that are asked for at one time
+ * @param chunksInFlight the most chunks that are requested at a time
  */
 public record TransferSettings(int chunkBytes, long answerMicros, int chunksInFlight) {
     public static final TransferSettings DEFAULT = new TransferSettings(1 << 16, 500_000, 16);
 
-    /** Newest checkpoints whose state a replica keeps for others, whether or not anybody asks. */
+    /** The number of newest snapshots that a replica always keeps for its peers. */
     public static final int SNAPSHOTS_KEPT = 2;
 
     /**
-     * For how many times the time of an answer a replica keeps an older one that a peer has asked it for, so that a slow taker can
-     * finish what it began.
+     * An older snapshot is kept for this multiple of {@link #answerMicros} after a peer's last request, so that a slow
+     * peer can finish.
      */
     static final int ASKED_PERIODS = 8;
 
@@ -31,7 +31,7 @@ public record TransferSettings(int chunkBytes, long answerMicros, int chunksInFl
                 chunksInFlight);
     }
 
-    /** States that a replica keeps for others at most: each peer keeps the one that it takes, and no second one. */
+    /** The most snapshots that a replica keeps. Each peer can pin only the one that it is fetching. */
     public static int snapshotsMax(int replicas) {
         return SNAPSHOTS_KEPT + replicas - 1;
     }

@@ -1,7 +1,7 @@
 /**
- * How a replica that is far behind, has lost its state or holds a wrong one gets the state of a checkpoint from the others: a pure
- * step beside the ordering protocol (Bessani et al., USENIX ATC 2013; docs/PROTOCOL.md, rule 14). May know order and the
- * wire. Open {@link org.kingcobra.bft.internal.transfer.StateTransfer} first.
+ * State transfer: a replica that lags far, has lost its state or has diverged fetches a checkpoint's state from its
+ * peers. It is a pure step beside the ordering protocol (Bessani et al., USENIX ATC 2013; docs/PROTOCOL.md, rule 14).
+ * Open {@link org.kingcobra.bft.internal.transfer.StateTransfer} first.
  */
 @NullMarked
 package org.kingcobra.bft.internal.transfer;

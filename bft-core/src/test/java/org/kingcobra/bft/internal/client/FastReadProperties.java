@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
-/** A register whose value after a sequence is that sequence; reading less than was decided before is stale. */
+/** A register whose value after a sequence is that sequence. A result below an earlier decision is stale. */
 class FastReadProperties {
     private static final GroupSize FOUR = new GroupSize(4);
 
@@ -32,7 +32,7 @@ class FastReadProperties {
         return ByteString.copyFromUtf8("after " + sequence);
     }
 
-    /** What a client that counts equal answers only would read. */
+    /** A client that only counts equal answers would read the stale value here. */
     private static Optional<ByteString> byMatchingAlone(GroupSize size, List<ReadResponse> answers) {
         TreeMap<Digest, Integer> votes = new TreeMap<>();
         answers.forEach(answer -> votes.merge(answer.digest(), 1, Integer::sum));
@@ -43,8 +43,9 @@ class FastReadProperties {
     }
 
     @Example
-    void equalAnswersOfALiarAndAReplicaThatIsBehindAreNotRead() {
-        // sequence 7 is decided by 0, 1 and 2; 0 has executed it, 3 is behind and 2 lies that it is, too
+    void equalAnswersOfAFaultyAndALaggingReplicaAreNotAccepted() {
+        // Replicas 0, 1 and 2 have decided sequence 7. Replica 0 has executed it, 3 lags, and the faulty 2 claims to
+        // lag too.
         List<ReadResponse> answers = List.of(answer(6, 6), answer(6, 6), answer(7, 7));
         assertEquals(Optional.of(value(6)), byMatchingAlone(FOUR, answers)); // stale
         FastRead read = new FastRead(FOUR, 0);
@@ -59,7 +60,7 @@ class FastReadProperties {
     }
 
     @Property(tries = 2000)
-    void nothingOlderIsReadThanWasDecidedBefore(
+    void aReadIsNeverOlderThanAnEarlierDecision(
             @ForAll @IntRange(min = 4, max = 10) int n,
             @ForAll @LongRange(min = 1, max = 5) long decided,
             @ForAll @Size(10) List<@LongRange(max = 6) Long> behind,
@@ -67,7 +68,7 @@ class FastReadProperties {
             @ForAll @Size(max = 20) List<@IntRange(max = 9) Integer> order) {
         GroupSize size = new GroupSize(n);
         FastRead read = new FastRead(size, 0);
-        // the first f lie; of the others, as many as with them are a quorum have voted for what is decided
+        // The first f replicas are faulty. Together with them, a bare quorum has voted for the decision.
         for (int asked : order) {
             int replica = asked % n;
             boolean lie = replica < size.f();

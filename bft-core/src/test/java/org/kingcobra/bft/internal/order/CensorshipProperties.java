@@ -17,14 +17,14 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Message;
 
 /**
- * A faulty leader never orders one envelope. Round after round its accomplices send a follower others, which it orders in
- * time. Whatever they send, the follower must come to suspect it.
+ * A faulty leader never orders one envelope. In each round its accomplices send a follower other envelopes, which the
+ * leader orders in time. The follower must suspect the leader in every case.
  */
 class CensorshipProperties {
     /** The first round may be older than the censored envelope, and a leader may hold it for almost a timeout. */
     private static final int SUSPECTED_MILLIS = 2_000;
 
-    /** So many envelopes, signed by so many keys in turn. */
+    /** A round of envelopes, which the keys sign in turn. */
     record Burst(int envelopes, int keys, int bytes, boolean isForwarded) {}
 
     /**
@@ -80,8 +80,8 @@ class CensorshipProperties {
     }
 
     private static final class Run {
-        /** Its pool holds one envelope of each key, and less than the largest rounds. */
-        final TestReplica follower = ForwardingTest.scene(2, 64, 1 << 25);
+        /** The follower's pool holds one envelope of each key, and less than the largest rounds. */
+        final TestReplica follower = ForwardingTest.node(2, 64, 1 << 25);
 
         final Attack attack;
         final ByteString victim;
@@ -115,13 +115,13 @@ class CensorshipProperties {
         void playRound(int millis) {
             List<ByteString> sent = new ArrayList<>();
             if (attack.forwardsVictim) {
-                watch(follower.hear(0, new Message.Forward(victim)));
+                watch(follower.receive(0, new Message.Forward(victim)));
             }
             for (Burst burst : attack.round) {
                 for (int i = 0; i < burst.envelopes; i++) {
                     ByteString envelope = envelope('A' + i % burst.keys, Integer.toString(envelopes++), burst.bytes);
                     if (burst.isForwarded) {
-                        watch(follower.hear(0, new Message.Forward(envelope)));
+                        watch(follower.receive(0, new Message.Forward(envelope)));
                     }
                     if (submit(envelope, millis) != Admission.Outcome.BUSY) {
                         sent.add(envelope);
@@ -149,10 +149,10 @@ class CensorshipProperties {
 
         /** The leader answers every PING. */
         void watch(List<Effect> effects) {
-            List<String> said = TestReplica.said(effects);
-            suspects |= said.contains("Suspect");
-            if (said.contains("Ping >0")) {
-                watch(follower.hear(0, new Message.Pong()));
+            List<String> sent = TestReplica.sent(effects);
+            suspects |= sent.contains("Suspect");
+            if (sent.contains("Ping >0")) {
+                watch(follower.receive(0, new Message.Pong()));
             }
         }
     }

@@ -55,15 +55,15 @@ class CrowdedPoolTest {
 
         assertEquals(
                 Admission.Outcome.TAKEN, follower.submit(envelope("request"), 2).outcome());
-        assertTrue(TestReplica.said(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
+        assertTrue(TestReplica.sent(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
     }
 
     @Test
-    void forwardedEnvelopesTakeNoRoomFromClientsAndRunNoTimer() {
+    void forwardedEnvelopesTakeNoCapacityFromClientsAndRunNoTimer() {
         OrderingReplica follower = replica(1);
         forwardMany(3, follower);
         assertEquals(0, follower.pendingEnvelopes());
-        assertFalse(TestReplica.said(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
+        assertFalse(TestReplica.sent(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
     }
 
     @Test

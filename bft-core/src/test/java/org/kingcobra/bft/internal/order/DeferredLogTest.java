@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.count;
 import static org.kingcobra.bft.internal.order.TestReplica.propose;
-import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.sent;
 
 import java.util.List;
 import java.util.Optional;
@@ -21,31 +21,31 @@ import org.kingcobra.bft.model.Digest;
 class DeferredLogTest {
     private static final Digest STATE = Digest.hasher().add(1).digest();
 
-    private final TestReplica scene = TestReplica.of(1);
+    private final TestReplica node = TestReplica.of(1);
 
     /** Executes up to a multiple of K, and defers the checkpoint there. */
     private List<Effect> defer(long sequence) {
-        scene.goesTo(sequence - 1, STATE);
-        scene.decides(sequence, ONE);
-        scene.executes(sequence);
-        return scene.happens(new Event.Deferred(sequence));
+        node.executesUpTo(sequence - 1, STATE);
+        node.decides(sequence, ONE);
+        node.executes(sequence);
+        return node.handle(new Event.Deferred(sequence));
     }
 
     private List<Effect> certify(long sequence) {
-        return scene.hear(0, new Message.StableCheckpoint(TestReplica.checkpoint(sequence, STATE)));
+        return node.receive(0, new Message.StableCheckpoint(TestReplica.checkpoint(sequence, STATE)));
     }
 
     @Test
     void theLogEndsAWindowAfterTheSecondCheckpointThatIsNotStable() {
         defer(4);
         defer(12);
-        scene.goesTo(18, STATE);
-        assertEquals(List.of(), said(scene.hear(0, propose(0, 19, ONE))));
-        assertEquals(Optional.of(Refusal.OUTSIDE_THE_LOG), scene.replica.refusal());
+        node.executesUpTo(18, STATE);
+        assertEquals(List.of(), sent(node.receive(0, propose(0, 19, ONE))));
+        assertEquals(Optional.of(Refusal.OUTSIDE_THE_LOG), node.replica.refusal());
 
         certify(8);
-        assertEquals(22, scene.replica.logEnd());
-        assertEquals(List.of("WRITE 0.19"), said(scene.hear(0, propose(0, 19, ONE))));
+        assertEquals(22, node.replica.logEnd());
+        assertEquals(List.of("WRITE 0.19"), sent(node.receive(0, propose(0, 19, ONE))));
     }
 
     @Test
@@ -53,15 +53,15 @@ class DeferredLogTest {
         defer(4);
         assertEquals(1, count(certify(4), Effect.Diverged.class));
 
-        scene.happens(new Event.Restored(TestReplica.checkpoint(4, STATE), Roster.genesis(4), Optional.empty()));
-        assertFalse(scene.replica.isDiverged());
-        assertEquals(14, scene.replica.logEnd());
+        node.handle(new Event.Restored(TestReplica.checkpoint(4, STATE), Roster.genesis(4), Optional.empty()));
+        assertFalse(node.replica.isDiverged());
+        assertEquals(14, node.replica.logEnd());
     }
 
     @Test
     void aReplicaThatDefersACertifiedCheckpointHasDiverged() {
         for (int signer : List.of(0, 2, 3)) {
-            scene.hear(
+            node.receive(
                     signer,
                     new Message.Checkpoint(TestReplica.vote(signer, SignedKind.CHECKPOINT, new Slot(0, 0, 4), STATE)));
         }

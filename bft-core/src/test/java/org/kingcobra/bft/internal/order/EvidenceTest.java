@@ -28,7 +28,7 @@ class EvidenceTest {
 
     @ParameterizedTest
     @EnumSource(SignedKind.class)
-    void onlyWhatIsSignedOnceASlotCanBeSignedOnceTooOften(SignedKind kind) {
+    void onlyKindsThatAreSignedOnceASlotCanProveEquivocation(SignedKind kind) {
         boolean isOnce = kind == SignedKind.PROPOSE || kind == SignedKind.WRITE || kind == SignedKind.ACCEPT;
         Equivocation twice = new Equivocation(vote(2, kind, 0, 1, ONE), vote(2, kind, 0, 1, TWO));
         assertEquals(isOnce, twice.isSigned(MEMBERSHIP));
@@ -46,7 +46,7 @@ class EvidenceTest {
     }
 
     @Test
-    void whatAnotherHasSignedProvesNothing() {
+    void aVoteWithAnotherReplicasSignatureProvesNothing() {
         Vote first = vote(2, SignedKind.WRITE, 0, 1, ONE);
         Vote second = vote(2, SignedKind.WRITE, 0, 1, TWO);
         assertFalse(new Equivocation(first, by(second, 1)).isSigned(MEMBERSHIP));
@@ -54,7 +54,7 @@ class EvidenceTest {
         assertTrue(new Equivocation(first, second).isSigned(MEMBERSHIP.numbered(7)), "of whichever membership");
     }
 
-    /** The vote under another's signature. */
+    /** The vote with another replica's signature. */
     private static Vote by(Vote vote, int forger) {
         Vote forged = vote(forger, vote.kind(), vote.slot(), vote.digest());
         return new Vote(vote.kind(), vote.slot(), vote.digest(), vote.replica(), forged.signature());
@@ -62,45 +62,45 @@ class EvidenceTest {
 
     /** Replica 1, for which a quorum has written the first batch. */
     private static TestReplica certified() {
-        TestReplica scene = TestReplica.of(1);
-        scene.hear(0, TestReplica.propose(0, 1, ONE));
-        scene.hear(0, TestReplica.cast(0, SignedKind.WRITE, 0, 1, ONE));
+        TestReplica node = TestReplica.of(1);
+        node.receive(0, TestReplica.propose(0, 1, ONE));
+        node.receive(0, TestReplica.voteMessage(0, SignedKind.WRITE, 0, 1, ONE));
         assertEquals(
                 List.of("ACCEPT 0.1"),
-                TestReplica.said(scene.hearAndWait(2, TestReplica.cast(2, SignedKind.WRITE, 0, 1, ONE))));
-        return scene;
+                TestReplica.sent(node.receiveAndWait(2, TestReplica.voteMessage(2, SignedKind.WRITE, 0, 1, ONE))));
+        return node;
     }
 
-    private static long reports(TestReplica scene, int from, Vote vote) {
-        return TestReplica.count(scene.hear(from, new Message.VoteMessage(vote)), Effect.Report.class);
+    private static long reports(TestReplica node, int from, Vote vote) {
+        return TestReplica.count(node.receive(from, new Message.VoteMessage(vote)), Effect.Report.class);
     }
 
     @Test
-    void aVoteThatNobodyNeededConvictsWhoVotesOtherwiseAsWell() {
+    void aSurplusVoteStillConvictsItsSignerOfEquivocation() {
         Vote unneeded = vote(3, SignedKind.WRITE, 0, 1, ONE);
         Vote other = vote(3, SignedKind.WRITE, 0, 1, TWO);
-        TestReplica scene = certified();
-        assertEquals(0, reports(scene, 3, unneeded));
-        assertEquals(1, reports(scene, 3, other));
-        scene = certified();
-        assertEquals(0, reports(scene, 3, other));
-        assertEquals(1, reports(scene, 3, unneeded), "in whichever order");
+        TestReplica node = certified();
+        assertEquals(0, reports(node, 3, unneeded));
+        assertEquals(1, reports(node, 3, other));
+        node = certified();
+        assertEquals(0, reports(node, 3, other));
+        assertEquals(1, reports(node, 3, unneeded), "in whichever order");
     }
 
     @Test
-    void aVoteThatWasNotVerifiedConvictsNobodyWhoHasNotSignedIt() {
+    void anUnverifiedVoteConvictsNoReplicaThatHasNotSignedIt() {
         Vote other = vote(3, SignedKind.WRITE, 0, 1, TWO);
-        TestReplica scene = certified();
-        assertEquals(0, reports(scene, 3, by(vote(3, SignedKind.WRITE, 0, 1, ONE), 2)));
-        assertEquals(0, reports(scene, 3, other));
-        scene = certified();
-        assertEquals(0, reports(scene, 3, vote(3, SignedKind.WRITE, 0, 1, ONE)));
-        assertEquals(0, reports(scene, 2, by(vote(3, SignedKind.WRITE, 0, 1, ONE), 2)));
-        assertEquals(1, reports(scene, 3, other), "and nobody else hides what it has signed");
+        TestReplica node = certified();
+        assertEquals(0, reports(node, 3, by(vote(3, SignedKind.WRITE, 0, 1, ONE), 2)));
+        assertEquals(0, reports(node, 3, other));
+        node = certified();
+        assertEquals(0, reports(node, 3, vote(3, SignedKind.WRITE, 0, 1, ONE)));
+        assertEquals(0, reports(node, 2, by(vote(3, SignedKind.WRITE, 0, 1, ONE), 2)));
+        assertEquals(1, reports(node, 3, other), "and nobody else hides what it has signed");
     }
 
     @Test
-    void aForgedEnvelopeIsOfTheVeryBatchThatWasProposed() {
+    void aForgedEnvelopeMustBeInTheProposedBatch() {
         Vote proposal = vote(0, SignedKind.PROPOSE, 0, 1, FORGED);
         assertTrue(new ForgedEnvelope(proposal, FORGED, 1).isSigned(MEMBERSHIP));
         assertTrue(new ForgedEnvelope(proposal, FORGED, 0).isSigned(MEMBERSHIP.numbered(3)));
@@ -113,7 +113,7 @@ class EvidenceTest {
     }
 
     @Test
-    void evidenceIsTheSameAfterItWasBytes() {
+    void evidenceSurvivesEncodingAndDecoding() {
         Vote proposal = vote(0, SignedKind.PROPOSE, 0, 1, FORGED);
         Vote first = vote(2, SignedKind.WRITE, 0, 1, ONE);
         for (Evidence evidence : List.of(

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.sent;
 
 import com.google.protobuf.ByteString;
 import java.util.Collections;
@@ -26,65 +26,65 @@ class FastFailoverTest {
     }
 
     @Test
-    void aReplicaThatTimesOutAloneSuspectsAndGoesOnVoting() {
-        TestReplica scene = replica(2);
-        scene.submit("one");
-        assertEquals(List.of("Suspect", "Forward >0", "Status"), said(scene.tickAt(2_000)));
-        assertEquals(List.of(), said(scene.hear(3, new Message.Suspect(0, 0))));
-        assertEquals(List.of("WRITE 0.1"), said(scene.hear(0, TestReplica.propose(0, 1, TestReplica.ONE))));
-        assertEquals(List.of("STOP 1.0"), said(scene.hear(1, new Message.Suspect(0, 0))));
+    void aReplicaThatTimesOutAloneSuspectsAndKeepsVoting() {
+        TestReplica node = replica(2);
+        node.submit("one");
+        assertEquals(List.of("Suspect", "Forward >0", "Status"), sent(node.tickAt(2_000)));
+        assertEquals(List.of(), sent(node.receive(3, new Message.Suspect(0, 0))));
+        assertEquals(List.of("WRITE 0.1"), sent(node.receive(0, TestReplica.propose(0, 1, TestReplica.ONE))));
+        assertEquals(List.of("STOP 1.0"), sent(node.receive(1, new Message.Suspect(0, 0))));
     }
 
-    /** With one replica down, the leader's own word would end a regency that has just begun to work. */
+    /** With one replica down, the leader's own suspicion would end a regency that has just begun to work. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLeaderJoinsSuspicionsOnceOneIsRepeatedOrBinding(boolean isBinding) {
-        TestReplica scene = replica(0);
-        scene.hear(1, new Message.Suspect(0, 0));
-        assertEquals(List.of(), said(scene.hear(2, new Message.Suspect(0, 0))));
-        assertFalse(said(scene.tickAt(500)).contains("Suspect"));
+        TestReplica node = replica(0);
+        node.receive(1, new Message.Suspect(0, 0));
+        assertEquals(List.of(), sent(node.receive(2, new Message.Suspect(0, 0))));
+        assertFalse(sent(node.tickAt(500)).contains("Suspect"));
 
         Message again = isBinding ? TestReplica.stop(2, 1) : new Message.Suspect(0, 0);
 
-        assertEquals(List.of("Suspect", "STOP 1.0"), said(scene.hear(2, again)));
+        assertEquals(List.of("Suspect", "STOP 1.0"), sent(node.receive(2, again)));
     }
 
     @Test
     void theLeaderGetsTheOldestRequestEarlyAndAgainAfterHalfATimeout() {
-        TestReplica scene = replica(2);
-        scene.submit("one");
+        TestReplica node = replica(2);
+        node.submit("one");
         assertEquals(
                 List.of(false, true, false, true, false),
                 Stream.of(60, 70, 560, 570, 600)
-                        .map(micros -> said(scene.tickAt(micros)).contains("Forward >0"))
+                        .map(micros -> sent(node.tickAt(micros)).contains("Forward >0"))
                         .toList());
     }
 
     /** Otherwise an overloaded leader would get each request n times. */
     @Test
     void aBusyLeaderGetsOneRequestAtATime() {
-        TestReplica scene = replica(2);
-        scene.submit("a");
-        scene.submit("b");
-        scene.submit("c");
-        assertEquals(1, Collections.frequency(said(scene.tickAt(200)), "Forward >0"));
-        scene.decides(1, TestReplica.batch("c"));
-        scene.executes(1);
-        assertFalse(said(scene.tickAt(210)).contains("Forward >0"));
-        scene.decides(2, TestReplica.batch("a"));
-        scene.executes(2);
-        assertTrue(scene.tickAt(220).contains(new Effect.Send(0, new Message.Forward(ByteString.copyFromUtf8("b")))));
+        TestReplica node = replica(2);
+        node.submit("a");
+        node.submit("b");
+        node.submit("c");
+        assertEquals(1, Collections.frequency(sent(node.tickAt(200)), "Forward >0"));
+        node.decides(1, TestReplica.batch("c"));
+        node.executes(1);
+        assertFalse(sent(node.tickAt(210)).contains("Forward >0"));
+        node.decides(2, TestReplica.batch("a"));
+        node.executes(2);
+        assertTrue(node.tickAt(220).contains(new Effect.Send(0, new Message.Forward(ByteString.copyFromUtf8("b")))));
     }
 
     @Test
     void aNextLeaderWithAClosedLinkIsSuspectedHoweverLongRequestsHaveWaited() {
-        TestReplica scene = replica(2);
-        scene.submit("one");
-        scene.happens(new Event.Unlinked(1));
-        scene.tickAt(5_000);
-        scene.hear(0, TestReplica.stop(0, 1));
-        scene.hear(3, TestReplica.stop(3, 1));
-        assertEquals(List.of("Suspect"), said(scene.tickAt(5_001)));
+        TestReplica node = replica(2);
+        node.submit("one");
+        node.handle(new Event.Unlinked(1));
+        node.tickAt(5_000);
+        node.receive(0, TestReplica.stop(0, 1));
+        node.receive(3, TestReplica.stop(3, 1));
+        assertEquals(List.of("Suspect"), sent(node.tickAt(5_001)));
     }
 
     @Test
@@ -92,12 +92,11 @@ class FastFailoverTest {
         String[] envelopes = IntStream.rangeClosed(0, Admitting.OVERTAKEN_ANSWERED_MAX)
                 .mapToObj(i -> i == Admitting.OVERTAKEN_ANSWERED_MAX ? "refused" : "spent " + i)
                 .toArray(String[]::new);
-        TestReplica scene = new TestReplica(1, Incarnation.first(4), OrderSettings.DEFAULT);
-        scene.decides(1, TestReplica.batch(envelopes));
-        scene.executes(1);
-        Function<String, Admission.Outcome> request = envelope -> scene.replica
-                .submit(ByteString.copyFromUtf8(envelope), scene.now)
-                .outcome();
+        TestReplica node = new TestReplica(1, Incarnation.first(4), OrderSettings.DEFAULT);
+        node.decides(1, TestReplica.batch(envelopes));
+        node.executes(1);
+        Function<String, Admission.Outcome> request = envelope ->
+                node.replica.submit(ByteString.copyFromUtf8(envelope), node.now).outcome();
         assertEquals(
                 Admitting.OVERTAKEN_ANSWERED_MAX,
                 Stream.of(envelopes).map(request).toList().indexOf(Admission.Outcome.KNOWN));
@@ -106,29 +105,29 @@ class FastFailoverTest {
 
     @Test
     void aLeaderThatLagsAWholeWindowAnswersNoPing() {
-        TestReplica scene = replica(0);
-        assertEquals(List.of("Pong >1"), said(scene.hear(1, new Message.Ping(1))));
-        assertEquals(List.of(), said(scene.hear(1, new Message.Ping(2))));
+        TestReplica node = replica(0);
+        assertEquals(List.of("Pong >1"), sent(node.receive(1, new Message.Ping(1))));
+        assertEquals(List.of(), sent(node.receive(1, new Message.Ping(2))));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void earlyStopDataCountsUnlessItsSenderHasOverfilledItsRoom(boolean floods) {
-        TestReplica scene = replica(1);
+    void earlyStopDataCountsUnlessItsSenderHasOverfilledItsBuffer(boolean floods) {
+        TestReplica node = replica(1);
         for (int peer : List.of(2, 3)) {
-            scene.hear(peer, new Message.StopData(TestReplica.stopData(peer, 1, TestReplica.knowsNothing())));
+            node.receive(peer, new Message.StopData(TestReplica.stopData(peer, 1, TestReplica.emptyStopData())));
         }
         if (floods) {
-            scene.hear(3, TestReplica.propose(3, 1, TestReplica.batch("x".repeat(EarlyMessages.PEER_BYTES_MAX))));
+            node.receive(3, TestReplica.propose(3, 1, TestReplica.batch("x".repeat(EarlyMessages.PEER_BYTES_MAX))));
         }
-        scene.hear(2, TestReplica.stop(2, 1));
-        assertEquals(!floods, said(scene.hear(3, TestReplica.stop(3, 1))).contains("Sync"));
+        node.receive(2, TestReplica.stop(2, 1));
+        assertEquals(!floods, sent(node.receive(3, TestReplica.stop(3, 1))).contains("Sync"));
     }
 
     /** The state is small, so two full batches limit what is retained. */
     @Test
     void aDonorRetainsDecisionsForALaggardWithinItsLimitOnly() {
-        TestReplica scene = new TestReplica(
+        TestReplica node = new TestReplica(
                 1,
                 Incarnation.first(4),
                 OrderSettings.DEFAULT
@@ -136,19 +135,19 @@ class FastFailoverTest {
                         .withBatchesUpTo(3, 4_500)
                         .withPendingEnvelopesMax(5)
                         .withTimersMicros(1_000, 100, 200));
-        assertEquals(0, decisionsAfterCheckpoint(scene, 4, 0));
-        assertEquals(4, decisionsAfterCheckpoint(scene, 8, 4));
-        assertEquals(8, decisionsAfterCheckpoint(scene, 12, 4));
-        assertEquals(0, decisionsAfterCheckpoint(scene, 16, 4), "beyond the limit");
-        scene.now += 20_000;
-        assertEquals(0, decisionsAfterCheckpoint(scene, 20, 16), "the laggard was silent for too long");
+        assertEquals(0, decisionsAfterCheckpoint(node, 4, 0));
+        assertEquals(4, decisionsAfterCheckpoint(node, 8, 4));
+        assertEquals(8, decisionsAfterCheckpoint(node, 12, 4));
+        assertEquals(0, decisionsAfterCheckpoint(node, 16, 4), "beyond the limit");
+        node.now += 20_000;
+        assertEquals(0, decisionsAfterCheckpoint(node, 20, 16), "the laggard was silent for too long");
     }
 
-    private static int decisionsAfterCheckpoint(TestReplica scene, long stable, long laggard) {
-        scene.now += 300;
-        scene.goesTo(stable, Digest.ZERO);
-        scene.hear(0, new Message.StableCheckpoint(TestReplica.checkpoint(stable, Digest.ZERO)));
+    private static int decisionsAfterCheckpoint(TestReplica node, long stable, long laggard) {
+        node.now += 300;
+        node.executesUpTo(stable, Digest.ZERO);
+        node.receive(0, new Message.StableCheckpoint(TestReplica.checkpoint(stable, Digest.ZERO)));
         return Collections.frequency(
-                said(scene.hear(3, TestReplica.status(0, true, 0, laggard, laggard))), "Decided >3");
+                sent(node.receive(3, TestReplica.status(0, true, 0, laggard, laggard))), "Decided >3");
     }
 }

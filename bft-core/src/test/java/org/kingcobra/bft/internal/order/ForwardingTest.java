@@ -27,17 +27,17 @@ class ForwardingTest {
     private static final OrderSettings SETTINGS =
             OrderSettings.DEFAULT.withWindow(8, 1 << 20).withTimersMicros(1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000);
 
-    private final TestReplica follower = scene(2);
+    private final TestReplica follower = node(2);
     /** When an envelope of client 1 was forwarded. */
     private final List<Long> forwardsMillis = new ArrayList<>();
 
     private final List<Long> suspicionsMillis = new ArrayList<>();
 
-    private static TestReplica scene(int replicaId) {
-        return scene(replicaId, 32, 1 << 20);
+    private static TestReplica node(int replicaId) {
+        return node(replicaId, 32, 1 << 20);
     }
 
-    static TestReplica scene(int replicaId, int pendingEnvelopesMax, int batchBytesMax) {
+    static TestReplica node(int replicaId, int pendingEnvelopesMax, int batchBytesMax) {
         return new TestReplica(
                 replicaId,
                 Incarnation.first(4),
@@ -55,8 +55,8 @@ class ForwardingTest {
         return client + "x".repeat(bytes - 1);
     }
 
-    private static Admission submit(TestReplica scene, String envelope) {
-        return scene.replica.submit(ByteString.copyFromUtf8(envelope), scene.now);
+    private static Admission submit(TestReplica node, String envelope) {
+        return node.replica.submit(ByteString.copyFromUtf8(envelope), node.now);
     }
 
     private void watch(List<Effect> effects) {
@@ -77,8 +77,8 @@ class ForwardingTest {
         if (follower.replica.nextWakeMicros() <= follower.now) {
             List<Effect> effects = follower.tickAt(follower.now);
             watch(effects);
-            if (TestReplica.said(effects).contains("Ping >0")) {
-                watch(follower.hear(0, new Message.Pong()));
+            if (TestReplica.sent(effects).contains("Ping >0")) {
+                watch(follower.receive(0, new Message.Pong()));
             }
         }
     }
@@ -145,7 +145,7 @@ class ForwardingTest {
             advanceTo(now);
             if (now % 300 == 0) {
                 watch(follower.decides(now / 300, batch));
-                watch(follower.happens(new Event.Executed(now / 300, Optional.empty(), List.of(work))));
+                watch(follower.handle(new Event.Executed(now / 300, Optional.empty(), List.of(work))));
             }
         }
         assertEquals(hasProgressed ? List.of() : List.of((long) TIMEOUT_MILLIS), suspicionsMillis);
@@ -169,7 +169,7 @@ class ForwardingTest {
             advanceTo(now);
             watch(follower.submit("2 " + now));
             Batch next = TestReplica.batch("2 " + now, "0 " + now);
-            watch(follower.hear(0, TestReplica.propose(0, 1 + now / 5, next)));
+            watch(follower.receive(0, TestReplica.propose(0, 1 + now / 5, next)));
             if (!open.isEmpty()) {
                 order(open);
             }
@@ -182,8 +182,8 @@ class ForwardingTest {
 
     @ParameterizedTest
     @CsvSource({"200, false", "900000, false", "200, true", "900000, true"})
-    void aFloodOfManyKeysKeepsNoForwardedEnvelopeFromTheFirstPlace(int bytes, boolean wasPending) {
-        TestReplica leader = scene(0);
+    void aForwardedEnvelopeBeginsABatchDespiteAFloodOfKeys(int bytes, boolean wasPending) {
+        TestReplica leader = node(0);
         ByteString forwarded = ByteString.copyFromUtf8(envelope(1, bytes));
         submit(leader, "2 oldest");
         if (wasPending) {
@@ -199,7 +199,7 @@ class ForwardingTest {
 
     @Test
     void aPeerHasOneSlot() {
-        TestReplica leader = scene(0);
+        TestReplica leader = node(0);
         for (int i = 0; i < 100; i++) {
             leader.replica.step(
                     new Event.Received(2, new Message.Forward(ByteString.copyFromUtf8("1 " + i))), leader.now);

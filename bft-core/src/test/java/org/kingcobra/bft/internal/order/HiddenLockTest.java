@@ -7,7 +7,7 @@ import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.TWO;
 import static org.kingcobra.bft.internal.order.TestReplica.certificate;
-import static org.kingcobra.bft.internal.order.TestReplica.knowsNothing;
+import static org.kingcobra.bft.internal.order.TestReplica.emptyStopData;
 import static org.kingcobra.bft.internal.order.TestReplica.stopData;
 import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
@@ -54,7 +54,7 @@ class HiddenLockTest {
     @Test
     void aStrangerConvictsTheKeyOfAnAcceptAndALaterStopDataWithoutItsLock() {
         Membership signers = MEMBERSHIP.inHistory(TWO.digest());
-        ByteString body = MessageCodec.encode(knowsNothing());
+        ByteString body = MessageCodec.encode(emptyStopData());
         HiddenLock evidence = new HiddenLock(
                 signers.sign(ME, TestReplica.KEYS.get(ME), SignedKind.ACCEPT, ACCEPT.slot(), ONE.digest()),
                 new SignedStopData(
@@ -97,43 +97,43 @@ class HiddenLockTest {
 
     @Test
     void bothAreOfOneReplicaAndOneMembershipAndTheStopDataIsLater() {
-        SignedStopData data = stopData(ME, 2, knowsNothing());
-        assertFalse(proves(ACCEPT, stopData(ME, 1, knowsNothing())));
-        assertFalse(proves(ACCEPT, stopData(2, 2, knowsNothing())));
+        SignedStopData data = stopData(ME, 2, emptyStopData());
+        assertFalse(proves(ACCEPT, stopData(ME, 1, emptyStopData())));
+        assertFalse(proves(ACCEPT, stopData(2, 2, emptyStopData())));
         assertFalse(proves(vote(ME, SignedKind.WRITE, 1, 5, ONE), data));
         assertFalse(proves(vote(ME, SignedKind.ACCEPT, new Slot(1, 1, 5), ONE.digest()), data));
     }
 
     @Test
-    void bothAreSignedAsTheyStand() {
-        SignedStopData data = stopData(ME, 2, knowsNothing());
+    void bothNeedValidSignatures() {
+        SignedStopData data = stopData(ME, 2, emptyStopData());
         assertFalse(proves(
                 ACCEPT, new SignedStopData(stopData(ME, 2, executed(5)).vote(), data.body())));
-        Vote said = data.vote();
-        assertFalse(proves(new Vote(ACCEPT.kind(), ACCEPT.slot(), ACCEPT.digest(), ME, said.signature()), data));
+        Vote sent = data.vote();
+        assertFalse(proves(new Vote(ACCEPT.kind(), ACCEPT.slot(), ACCEPT.digest(), ME, sent.signature()), data));
         assertFalse(proves(
                 ACCEPT,
                 new SignedStopData(
-                        new Vote(said.kind(), said.slot(), said.digest(), ME, ACCEPT.signature()), data.body())));
+                        new Vote(sent.kind(), sent.slot(), sent.digest(), ME, ACCEPT.signature()), data.body())));
         assertFalse(new HiddenLock(ACCEPT, data).isSigned(MEMBERSHIP.inHistory(ONE.digest())));
     }
 
     /** Lets the replica hear a proposal and the WRITEs of all others. */
-    private static List<Effect> offer(TestReplica scene, Slot slot, Batch batch) {
+    private static List<Effect> offer(TestReplica node, Slot slot, Batch batch) {
         int leader = MEMBERSHIP.numbered(slot.membership()).leader(slot.regency());
-        List<Effect> effects = new ArrayList<>(
-                scene.hear(leader, new Message.Propose(vote(leader, SignedKind.PROPOSE, slot, batch.digest()), batch)));
+        List<Effect> effects = new ArrayList<>(node.receive(
+                leader, new Message.Propose(vote(leader, SignedKind.PROPOSE, slot, batch.digest()), batch)));
         for (int from = 0; from < ME; from++) {
             effects.addAll(
-                    scene.hear(from, new Message.VoteMessage(vote(from, SignedKind.WRITE, slot, batch.digest()))));
+                    node.receive(from, new Message.VoteMessage(vote(from, SignedKind.WRITE, slot, batch.digest()))));
         }
         return effects;
     }
 
-    private static List<SignedStopData> changeLeader(TestReplica scene, long membership) {
+    private static List<SignedStopData> changeLeader(TestReplica node, long membership) {
         List<Effect> effects = new ArrayList<>();
         for (int from = 0; from < ME; from++) {
-            effects.addAll(scene.hear(
+            effects.addAll(node.receive(
                     from, new Message.Stop(vote(from, SignedKind.STOP, new Slot(membership, 1, 0), Digest.ZERO))));
         }
         return effects.stream()
@@ -143,9 +143,9 @@ class HiddenLockTest {
                 .toList();
     }
 
-    private static List<Effect> restore(TestReplica scene, long sequence, Roster roster) {
+    private static List<Effect> restore(TestReplica node, long sequence, Roster roster) {
         Slot slot = new Slot(roster.membership(), 0, sequence);
-        return scene.happens(new Event.Restored(
+        return node.handle(new Event.Restored(
                 certificate(SignedKind.CHECKPOINT, slot, Digest.ZERO, 0, 1, 2), roster, Optional.empty()));
     }
 
@@ -162,23 +162,23 @@ class HiddenLockTest {
 
     @Test
     void aDecisionOfAnotherMembershipDoesNotDisplaceTheLock() {
-        TestReplica scene = TestReplica.of(ME);
-        assertTrue(TestReplica.said(offer(scene, new Slot(0, 0, 2), ONE)).contains("ACCEPT 0.2"));
-        scene.hear(
+        TestReplica node = TestReplica.of(ME);
+        assertTrue(TestReplica.sent(offer(node, new Slot(0, 0, 2), ONE)).contains("ACCEPT 0.2"));
+        node.receive(
                 0, new Message.Decided(certificate(SignedKind.ACCEPT, new Slot(1, 0, 2), TWO.digest(), 0, 1, 2), TWO));
         assertFalse(proves(
-                vote(ME, SignedKind.ACCEPT, 0, 2, ONE), changeLeader(scene, 0).get(0)));
+                vote(ME, SignedKind.ACCEPT, 0, 2, ONE), changeLeader(node, 0).get(0)));
     }
 
     @Test
     void aReplicaThatIsLedBackToAnEarlierMembershipVotesThereNoMore() {
-        TestReplica scene = TestReplica.of(ME);
-        assertEquals(1, changeLeader(scene, 0).size());
-        List<LogRecord> carried = records(restore(scene, K, SECOND));
-        restore(scene, 2 * K, FIRST);
-        assertEquals(List.of(), TestReplica.said(offer(scene, new Slot(0, 0, 2 * K + 1), ONE)));
-        assertEquals(List.of(), changeLeader(scene, 0));
-        assertEquals(List.of(), TestReplica.said(offer(restarted(FIRST, carried), new Slot(0, 0, 1), ONE)));
+        TestReplica node = TestReplica.of(ME);
+        assertEquals(1, changeLeader(node, 0).size());
+        List<LogRecord> carried = records(restore(node, K, SECOND));
+        restore(node, 2 * K, FIRST);
+        assertEquals(List.of(), TestReplica.sent(offer(node, new Slot(0, 0, 2 * K + 1), ONE)));
+        assertEquals(List.of(), changeLeader(node, 0));
+        assertEquals(List.of(), TestReplica.sent(offer(restarted(FIRST, carried), new Slot(0, 0, 1), ONE)));
     }
 
     @Test
@@ -190,9 +190,9 @@ class HiddenLockTest {
                     vote(ME, SignedKind.ACCEPT, slot, ONE.digest()),
                     certificate(SignedKind.WRITE, slot, ONE.digest(), 0, 1, 2)));
         }
-        TestReplica scene = restarted(FIRST.replaced(0, TWO.digest(), 1), records);
+        TestReplica node = restarted(FIRST.replaced(0, TWO.digest(), 1), records);
         assertFalse(proves(
                 vote(ME, SignedKind.ACCEPT, later, ONE.digest()),
-                changeLeader(scene, 1).get(0)));
+                changeLeader(node, 1).get(0)));
     }
 }

@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.TWO;
-import static org.kingcobra.bft.internal.order.TestReplica.cast;
 import static org.kingcobra.bft.internal.order.TestReplica.certificate;
 import static org.kingcobra.bft.internal.order.TestReplica.count;
 import static org.kingcobra.bft.internal.order.TestReplica.propose;
-import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.sent;
 import static org.kingcobra.bft.internal.order.TestReplica.stop;
 import static org.kingcobra.bft.internal.order.TestReplica.stopData;
 import static org.kingcobra.bft.internal.order.TestReplica.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.voteMessage;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
-/** Restarts with memory and without, leaders, and memberships that follow on each other. */
+/** Restarts with and without a log, leaders, and successive memberships. */
 class IncarnationsTest {
     private static final Digest NONCE = Digest.hasher().add(7).digest();
     private static final Digest STATE = Digest.hasher().add(1).digest();
@@ -49,84 +49,84 @@ class IncarnationsTest {
     }
 
     @Test
-    void aLeaderProposesWhatWaitsWithinTheWindow() {
+    void aLeaderProposesPendingEnvelopesWithinTheWindow() {
         TestReplica leader = TestReplica.of(0);
         List<Effect> first = leader.submit("a");
-        assertEquals(List.of("PROPOSE 0.1", "WRITE 0.1"), said(first));
+        assertEquals(List.of("PROPOSE 0.1", "WRITE 0.1"), sent(first));
         assertEquals(2, count(first, Effect.Append.class), "that it leads, and its WRITE");
-        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(leader.submit("b")));
-        assertEquals(List.of(), said(leader.submit("c")), "the window is full");
-        leader.hear(
+        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), sent(leader.submit("b")));
+        assertEquals(List.of(), sent(leader.submit("c")), "the window is full");
+        leader.receive(
                 2,
                 new Message.Decided(
                         certificate(SignedKind.ACCEPT, 0, 1, TestReplica.batch("a")), TestReplica.batch("a")));
-        assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), said(leader.executes(1)));
-        assertEquals(List.of(), said(leader.submit("refused")));
+        assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), sent(leader.executes(1)));
+        assertEquals(List.of(), sent(leader.submit("refused")));
     }
 
     @Test
-    void aLeaderGoesRoundWhatIsDecidedAlready() {
+    void aLeaderSkipsSequencesThatAreAlreadyDecided() {
         TestReplica leader = TestReplica.of(0);
-        leader.hear(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 1, ONE), ONE));
-        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(leader.submit("a")));
+        leader.receive(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 1, ONE), ONE));
+        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), sent(leader.submit("a")));
     }
 
     @Test
-    void whoLedBeforeItsRestartStepsDown() {
+    void aRestartedLeaderStepsDown() {
         TestReplica leader = TestReplica.of(0, remembering(new LogRecord.Led(new Slot(0, 0, 0))));
-        List<String> said = said(leader.submit("a"));
-        assertEquals(List.of("STOP 1.0"), said);
+        List<String> sent = sent(leader.submit("a"));
+        assertEquals(List.of("STOP 1.0"), sent);
         TestReplica other = TestReplica.of(1, remembering(new LogRecord.Led(new Slot(0, 0, 0))));
-        assertEquals(List.of(), said(other.submit("a")));
+        assertEquals(List.of(), sent(other.submit("a")));
     }
 
     @Test
-    void whoLedARegencyBeforeItsRestartSyncsItNoMore() {
+    void aRestartedLeaderSendsNoSecondSyncForItsRegency() {
         TestReplica leader = TestReplica.of(1, remembering(new LogRecord.Led(new Slot(0, 1, 0))));
-        assertEquals(List.of("STOP 2.0"), said(leader.tickAt(1)).subList(0, 1));
+        assertEquals(List.of("STOP 2.0"), sent(leader.tickAt(1)).subList(0, 1));
         for (int from : new int[] {0, 2, 3}) {
             assertEquals(
                     List.of(),
-                    said(leader.hear(from, new Message.StopData(stopData(from, 1, TestReplica.knowsNothing())))));
+                    sent(leader.receive(from, new Message.StopData(stopData(from, 1, TestReplica.emptyStopData())))));
         }
     }
 
     @Test
-    void whoVotedBeforeItsRestartVotesForNothingElse() {
-        TestReplica scene =
+    void aRestartedReplicaDoesNotContradictItsVotes() {
+        TestReplica node =
                 TestReplica.of(1, remembering(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 1, ONE), ONE)));
-        assertEquals(List.of(), said(scene.hear(0, propose(0, 1, TWO))));
-        scene.hear(0, cast(0, SignedKind.WRITE, 0, 1, ONE));
-        assertEquals(List.of("ACCEPT 0.1"), said(scene.hearAndWait(2, cast(2, SignedKind.WRITE, 0, 1, ONE))));
+        assertEquals(List.of(), sent(node.receive(0, propose(0, 1, TWO))));
+        node.receive(0, voteMessage(0, SignedKind.WRITE, 0, 1, ONE));
+        assertEquals(List.of("ACCEPT 0.1"), sent(node.receiveAndWait(2, voteMessage(2, SignedKind.WRITE, 0, 1, ONE))));
     }
 
     @Test
-    void whatWasVotedOnBeforeTheRestartIsWaitedFor() {
-        TestReplica scene =
+    void aRestartedReplicaAwaitsTheSequencesThatItVotedOn() {
+        TestReplica node =
                 TestReplica.of(1, remembering(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 1, ONE), ONE)));
-        assertFalse(said(scene.tickAt(1)).contains("Suspect"));
-        assertFalse(said(scene.waitUntil(1_000)).contains("Suspect"));
-        assertTrue(said(scene.waitUntil(1_001)).contains("Suspect"));
+        assertFalse(sent(node.tickAt(1)).contains("Suspect"));
+        assertFalse(sent(node.waitUntil(1_000)).contains("Suspect"));
+        assertTrue(sent(node.waitUntil(1_001)).contains("Suspect"));
     }
 
     @Test
-    void whoPromisedBeforeItsRestartKeepsItsPromise() {
-        TestReplica scene =
+    void aRestartedReplicaKeepsThePromiseOfItsStop() {
+        TestReplica node =
                 TestReplica.of(2, remembering(new LogRecord.Stopped(stop(2, 1).vote())));
-        assertEquals(List.of(), said(scene.hear(0, propose(0, 1, ONE))));
+        assertEquals(List.of(), sent(node.receive(0, propose(0, 1, ONE))));
     }
 
     @Test
-    void aDecisionOfTheLogIsDeliveredAgainAndNotWrittenAgain() {
+    void aLoggedDecisionIsDeliveredAgainAndNotLoggedAgain() {
         Certificate decision = certificate(SignedKind.ACCEPT, 0, 1, ONE);
-        TestReplica scene = TestReplica.of(1, remembering(new LogRecord.Decided(decision, ONE)));
-        List<Effect> effects = scene.tickAt(1);
+        TestReplica node = TestReplica.of(1, remembering(new LogRecord.Decided(decision, ONE)));
+        List<Effect> effects = node.tickAt(1);
         assertEquals(1, count(effects, Effect.Deliver.class));
         assertEquals(0, count(effects, Effect.Append.class));
     }
 
     @Test
-    void theStateCoversWhatIsOlder() {
+    void logRecordsUpToTheCheckpointAreIgnored() {
         Certificate old = certificate(SignedKind.ACCEPT, 0, 3, ONE);
         Incarnation incarnation = new Incarnation(
                 Digest.ZERO,
@@ -138,76 +138,76 @@ class IncarnationsTest {
                         new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 4, ONE), ONE),
                         new LogRecord.Accepted(
                                 vote(1, SignedKind.ACCEPT, 0, 4, ONE), certificate(SignedKind.WRITE, 0, 4, ONE))));
-        TestReplica scene = TestReplica.of(1, incarnation);
-        assertEquals(4, scene.replica.executed());
-        assertEquals(0, count(scene.tickAt(1), Effect.Deliver.class));
-        assertTrue(scene.replica.toString().contains("stable 4"));
+        TestReplica node = TestReplica.of(1, incarnation);
+        assertEquals(4, node.replica.executed());
+        assertEquals(0, count(node.tickAt(1), Effect.Deliver.class));
+        assertTrue(node.replica.toString().contains("stable 4"));
     }
 
     @Test
-    void anIncarnationWithoutMemoryOnlyAsks() {
-        TestReplica scene = TestReplica.of(1, Incarnation.amnesiac(4, NONCE));
-        assertFalse(scene.replica.takesPart());
-        assertEquals(Optional.empty(), scene.replica.readMark());
-        assertEquals(List.of(), said(scene.hear(0, propose(0, 1, ONE))));
-        assertEquals(List.of(), said(scene.hear(3, stop(3, 1))));
-        assertEquals(List.of(), said(scene.hear(0, stop(0, 1))));
-        assertEquals(List.of("Status"), said(scene.tickAt(100)));
-        assertEquals(0, count(scene.tickAt(200), Effect.Rejoin.class), "it does not know yet how far others are");
-        scene.happens(new Event.UpToDate());
-        assertEquals(1, count(scene.tickAt(300), Effect.Rejoin.class));
-        assertEquals(List.of(), said(scene.hear(2, TestReplica.status(0, true, 0, 0, 0))), "answers nobody");
-        scene.goesTo(4, STATE);
-        assertTrue(scene.replica.toString().contains("executed 4"));
+    void anAmnesiacReplicaOnlyFetches() {
+        TestReplica node = TestReplica.of(1, Incarnation.amnesiac(4, NONCE));
+        assertFalse(node.replica.takesPart());
+        assertEquals(Optional.empty(), node.replica.readMark());
+        assertEquals(List.of(), sent(node.receive(0, propose(0, 1, ONE))));
+        assertEquals(List.of(), sent(node.receive(3, stop(3, 1))));
+        assertEquals(List.of(), sent(node.receive(0, stop(0, 1))));
+        assertEquals(List.of("Status"), sent(node.tickAt(100)));
+        assertEquals(0, count(node.tickAt(200), Effect.Rejoin.class), "it does not know yet how far others are");
+        node.handle(new Event.UpToDate());
+        assertEquals(1, count(node.tickAt(300), Effect.Rejoin.class));
+        assertEquals(List.of(), sent(node.receive(2, TestReplica.status(0, true, 0, 0, 0))), "answers nobody");
+        node.executesUpTo(4, STATE);
+        assertTrue(node.replica.toString().contains("executed 4"));
     }
 
     @Test
     void aMembershipEndsWhereTheNextBeginsAndItsRestIsFilled() {
         Roster next = GENESIS.replaced(3, NONCE, 3);
         TestReplica leader = TestReplica.of(0);
-        leader.hear(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 1, ONE), ONE));
-        List<Effect> effects = leader.happens(new Event.Executed(1, Optional.of(next), List.of()));
-        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(effects), "an empty batch, and nothing beyond");
-        leader.hear(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 2, Batch.EMPTY), Batch.EMPTY));
+        leader.receive(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 1, ONE), ONE));
+        List<Effect> effects = leader.handle(new Event.Executed(1, Optional.of(next), List.of()));
+        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), sent(effects), "an empty batch, and nothing beyond");
+        leader.receive(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 2, Batch.EMPTY), Batch.EMPTY));
         leader.executes(2);
         assertEquals(Optional.of(new ReadMark(1, 2, 2)), leader.replica.readMark());
         assertTrue(leader.replica.takesPart());
-        assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), said(leader.submit("a")), "its term goes on");
+        assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), sent(leader.submit("a")), "its term goes on");
     }
 
     @Test
-    void theRestOfAMembershipIsWaitedFor() {
-        TestReplica scene = TestReplica.of(1);
-        scene.decides(1, ONE);
-        scene.happens(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
+    void aReplicaAwaitsTheLastSequencesOfAMembership() {
+        TestReplica node = TestReplica.of(1);
+        node.decides(1, ONE);
+        node.handle(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
 
-        assertFalse(said(scene.waitUntil(1_000)).contains("Suspect"));
-        assertTrue(said(scene.waitUntil(1_001)).contains("Suspect"));
+        assertFalse(sent(node.waitUntil(1_000)).contains("Suspect"));
+        assertTrue(sent(node.waitUntil(1_001)).contains("Suspect"));
     }
 
     @Test
-    void whatALeaderProposesWhereAnotherMembershipHasDecidedIsIgnored() {
-        TestReplica scene = TestReplica.of(2);
-        scene.hear(0, TestReplica.stop(0, 1));
-        scene.hear(3, TestReplica.stop(3, 1));
+    void aProposalForASequenceOfAnotherMembershipIsIgnored() {
+        TestReplica node = TestReplica.of(2);
+        node.receive(0, TestReplica.stop(0, 1));
+        node.receive(3, TestReplica.stop(3, 1));
         List<SignedStopData> proofs = List.of(
-                stopData(0, 1, TestReplica.knowsNothing()),
-                stopData(1, 1, TestReplica.knowsNothing()),
-                stopData(3, 1, TestReplica.knowsNothing()));
-        scene.hear(1, TestReplica.sync(new Slot(0, 1, 0), proofs));
-        assertEquals(List.of("WRITE 1.1"), said(scene.hear(1, propose(1, 1, ONE))));
-        scene.decides(1, ONE);
-        scene.happens(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
-        scene.decides(2, TWO);
-        scene.executes(2);
-        assertEquals(new Slot(1, 0, 0), scene.replica.regency());
+                stopData(0, 1, TestReplica.emptyStopData()),
+                stopData(1, 1, TestReplica.emptyStopData()),
+                stopData(3, 1, TestReplica.emptyStopData()));
+        node.receive(1, TestReplica.sync(new Slot(0, 1, 0), proofs));
+        assertEquals(List.of("WRITE 1.1"), sent(node.receive(1, propose(1, 1, ONE))));
+        node.decides(1, ONE);
+        node.handle(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
+        node.decides(2, TWO);
+        node.executes(2);
+        assertEquals(new Slot(1, 0, 0), node.replica.regency());
         Vote late = vote(1, SignedKind.PROPOSE, new Slot(1, 0, 1), TWO.digest());
-        assertEquals(List.of(), said(scene.hear(1, new Message.Propose(late, TWO))));
+        assertEquals(List.of(), sent(node.receive(1, new Message.Propose(late, TWO))));
     }
 
-    /** A batch holds one clock reading of each replica, so they would hold up everybody else's. */
+    /** A batch holds one clock reading of each replica, so a backlog of them would delay all other envelopes. */
     @Test
-    void ofAReplicasOwnEnvelopesFewWait() {
+    void fewEnvelopesOfAReplicasKeyMayBePending() {
         OrderSettings settings = OrderSettings.DEFAULT
                 .withWindow(2, 4)
                 .withBatchesUpTo(3, 100)
@@ -224,9 +224,9 @@ class IncarnationsTest {
         assertEquals(Admitting.OWN_OF_REPLICA_MAX, replica.pendingEnvelopes());
     }
 
-    /** All others forward what is late, and a signature is dear. */
+    /** All followers forward a late envelope, and verifying a signature is expensive. */
     @Test
-    void anEnvelopeThatWaitsIsNotVerifiedAgain() {
+    void aPendingEnvelopeIsNotVerifiedAgain() {
         List<ByteString> verified = new ArrayList<>();
         Validation validation = new TestReplica.Trust() {
             @Override
@@ -248,10 +248,10 @@ class IncarnationsTest {
     }
 
     @Test
-    void whatWasPromisedInMembershipsBeforeAStableCheckpointIsForgotten() {
+    void promisesInMembershipsBeforeAStableCheckpointAreForgotten() {
         PastVotes past = new PastVotes();
         for (long membership = 0; membership < 10; membership++) {
-            past.led(new LogRecord.Led(new Slot(membership, 3, 0)));
+            past.add(new LogRecord.Led(new Slot(membership, 3, 0)));
         }
         past.forgetBefore(8);
         assertEquals(0, past.regency(7));
@@ -261,77 +261,76 @@ class IncarnationsTest {
     }
 
     @Test
-    void nobodyVotesUnderSeatsThatEnd() {
-        TestReplica scene = TestReplica.of(1);
-        scene.decides(1, ONE);
-        scene.happens(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
-        assertEquals(List.of("WRITE 0.2"), said(scene.hear(0, propose(0, 2, Batch.EMPTY))));
-        assertEquals(List.of(), said(scene.hear(0, propose(0, 3, ONE))));
+    void noReplicaVotesBeyondTheEndOfItsMembership() {
+        TestReplica node = TestReplica.of(1);
+        node.decides(1, ONE);
+        node.handle(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
+        assertEquals(List.of("WRITE 0.2"), sent(node.receive(0, propose(0, 2, Batch.EMPTY))));
+        assertEquals(List.of(), sent(node.receive(0, propose(0, 3, ONE))));
     }
 
-    /** Whoever had the seat before may have signed none of them, and then nobody could vote beyond the end of the log. */
+    /** The previous incarnation may have signed none of them. No replica could then vote beyond the end of the log. */
     @Test
-    void whoIsSeatedSignsTheCheckpointsOfMembershipsBeforeThatAreNotStable() {
+    void aNewMemberSignsTheUnstableCheckpointsOfEarlierMemberships() {
         TestReplica young = TestReplica.of(1, Incarnation.amnesiac(4, NONCE));
-        young.goesTo(3, STATE);
+        young.executesUpTo(3, STATE);
         young.decides(4, ONE);
         young.decides(5, TWO);
         Roster next = GENESIS.replaced(1, NONCE, 6);
-        young.happens(new Event.Executed(4, Optional.of(next), List.of()));
-        young.happens(new Event.Reached(4, STATE));
-        assertEquals(List.of("CHECKPOINT 0.4"), said(young.executes(5)));
-        young.hear(2, new Message.Checkpoint(vote(2, SignedKind.CHECKPOINT, new Slot(0, 0, 4), STATE)));
+        young.handle(new Event.Executed(4, Optional.of(next), List.of()));
+        young.handle(new Event.Reached(4, STATE));
+        assertEquals(List.of("CHECKPOINT 0.4"), sent(young.executes(5)));
+        young.receive(2, new Message.Checkpoint(vote(2, SignedKind.CHECKPOINT, new Slot(0, 0, 4), STATE)));
         List<Effect> third =
-                young.hear(3, new Message.Checkpoint(vote(3, SignedKind.CHECKPOINT, new Slot(0, 0, 4), STATE)));
+                young.receive(3, new Message.Checkpoint(vote(3, SignedKind.CHECKPOINT, new Slot(0, 0, 4), STATE)));
         assertEquals(1, count(third, Effect.Stable.class));
     }
 
     @Test
-    void whoIsReplacedTakesNoPartAndWhoIsSeatedDoes() {
+    void aReplacedIncarnationTakesNoPartAndItsSuccessorDoes() {
         Roster next = GENESIS.replaced(1, NONCE, 3);
         TestReplica old = TestReplica.of(1);
         TestReplica young = TestReplica.of(1, Incarnation.amnesiac(4, NONCE));
-        for (TestReplica scene : List.of(old, young)) {
-            scene.decides(1, ONE);
-            scene.happens(new Event.Executed(1, Optional.of(next), List.of()));
-            scene.decides(2, TWO);
-            assertEquals(scene == old, scene.replica.takesPart());
-            scene.executes(2);
-            assertEquals(scene == young, scene.replica.takesPart());
+        for (TestReplica node : List.of(old, young)) {
+            node.decides(1, ONE);
+            node.handle(new Event.Executed(1, Optional.of(next), List.of()));
+            node.decides(2, TWO);
+            assertEquals(node == old, node.replica.takesPart());
+            node.executes(2);
+            assertEquals(node == young, node.replica.takesPart());
         }
         assertEquals(0, count(young.tickAt(500), Effect.Rejoin.class));
     }
 
     @Test
-    void oneMembershipFollowsOnTheOther() {
-        TestReplica scene = TestReplica.of(1);
-        scene.decides(1, ONE);
+    void membershipsAreConsecutive() {
+        TestReplica node = TestReplica.of(1);
+        node.decides(1, ONE);
         Roster skipping = GENESIS.replaced(1, NONCE, 3).replaced(2, NONCE, 5);
         assertThrows(
-                BrokenInvariantError.class,
-                () -> scene.happens(new Event.Executed(1, Optional.of(skipping), List.of())));
+                BrokenInvariantError.class, () -> node.handle(new Event.Executed(1, Optional.of(skipping), List.of())));
     }
 
     @Test
     void aRestoredStateBringsItsMembership() {
         Roster next = GENESIS.replaced(3, NONCE, 3);
-        TestReplica scene = TestReplica.of(0);
-        scene.happens(new Event.Restored(TestReplica.checkpoint(4, STATE), next, Optional.empty()));
-        assertEquals(Optional.of(new ReadMark(1, 4, 4)), scene.replica.readMark());
+        TestReplica node = TestReplica.of(0);
+        node.handle(new Event.Restored(TestReplica.checkpoint(4, STATE), next, Optional.empty()));
+        assertEquals(Optional.of(new ReadMark(1, 4, 4)), node.replica.readMark());
         Slot slot = new Slot(1, 0, 5);
         Message.Propose proposal = new Message.Propose(vote(0, SignedKind.PROPOSE, slot, ONE.digest()), ONE);
-        assertEquals(List.of("PROPOSE 0.5", "WRITE 0.5"), said(scene.submit("a")));
-        assertEquals(List.of("STOP 1.0"), said(scene.hear(2, proposal))); // somebody has its key
+        assertEquals(List.of("PROPOSE 0.5", "WRITE 0.5"), sent(node.submit("a")));
+        assertEquals(List.of("STOP 1.0"), sent(node.receive(2, proposal))); // Another process has its key.
     }
 
-    /** As after a restart (rule 10), although it was elsewhere when this run began. */
+    /** The rule is that of a restart (rule 10), although the replica began this run in another regency. */
     @Test
-    void whoComesByAStateIntoARegencyThatItLedBeforeStepsDownAtOnce() {
-        TestReplica scene = TestReplica.of(1, remembering(new LogRecord.Led(new Slot(1, 1, 0))));
-        assertEquals(List.of(), said(scene.tickAt(1)), "another leads here");
+    void aReplicaStepsDownIfARestoredStateLeadsToARegencyThatItLedBefore() {
+        TestReplica node = TestReplica.of(1, remembering(new LogRecord.Led(new Slot(1, 1, 0))));
+        assertEquals(List.of(), sent(node.tickAt(1)), "another leads here");
         Event given =
                 new Event.Restored(TestReplica.checkpoint(4, STATE), GENESIS.replaced(3, NONCE, 3), Optional.empty());
-        assertEquals(List.of("Status", "STOP 2.0"), said(scene.happens(given)));
+        assertEquals(List.of("Status", "STOP 2.0"), sent(node.handle(given)));
     }
 
     @Test
@@ -340,35 +339,35 @@ class IncarnationsTest {
             TestReplica first = TestReplica.of(me);
             TestReplica second = TestReplica.of(me);
             assertEquals(first.submit("a"), second.submit("a"));
-            assertEquals(first.hear(0, propose(0, 1, ONE)), second.hear(0, propose(0, 1, ONE)));
+            assertEquals(first.receive(0, propose(0, 1, ONE)), second.receive(0, propose(0, 1, ONE)));
             assertEquals(first.replica.nextWakeMicros(), second.replica.nextWakeMicros());
         }
     }
 
     @Test
-    void whoHearsOfDecisionsOfAMembershipToComeCanStillLeaveItsLeader() {
-        TestReplica scene = TestReplica.of(2);
+    void decisionsOfALaterMembershipDoNotBlockALeaderChange() {
+        TestReplica node = TestReplica.of(2);
         Membership next = TestReplica.MEMBERSHIP.numbered(1);
         Certificate later = Certificate.of(List.of(0, 1, 3).stream()
                 .map(replicaId -> next.sign(
                         replicaId, TestReplica.KEYS.get(replicaId), SignedKind.ACCEPT, new Slot(1, 0, 5), ONE.digest()))
                 .toList());
-        scene.hear(0, new Message.Decided(later, ONE));
-        scene.hear(0, stop(0, 1));
-        List<Effect> effects = scene.hear(1, stop(1, 1));
-        StopDataBody told = effects.stream()
+        node.receive(0, new Message.Decided(later, ONE));
+        node.receive(0, stop(0, 1));
+        List<Effect> effects = node.receive(1, stop(1, 1));
+        StopDataBody reported = effects.stream()
                 .filter(effect -> effect instanceof Effect.Send send && send.message() instanceof Message.StopData)
                 .map(effect -> ((Message.StopData) ((Effect.Send) effect).message()).data())
                 .flatMap(data -> MessageCodec.decodeStopData(data.body()).stream())
                 .findFirst()
                 .orElseThrow();
         assertTrue(
-                told.provesPast(
+                reported.provesPast(
                         TestReplica.MEMBERSHIP,
                         TestReplica.SETTINGS.window(),
                         TestReplica.SETTINGS.logLength(),
                         known -> false),
-                told::toString);
-        assertTrue(told.provesBeyond(0, TestReplica.MEMBERSHIP), told::toString);
+                reported::toString);
+        assertTrue(reported.provesBeyond(0, TestReplica.MEMBERSHIP), reported::toString);
     }
 }

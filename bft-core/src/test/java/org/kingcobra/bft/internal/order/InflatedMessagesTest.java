@@ -40,7 +40,7 @@ import org.kingcobra.bft.model.GroupSize;
 class InflatedMessagesTest {
     private static final int FIELDS = 500_000;
     private static final ByteString VOTE =
-            MessageCodec.encode(TestReplica.cast(2, SignedKind.WRITE, 0, 1, TestReplica.ONE));
+            MessageCodec.encode(TestReplica.voteMessage(2, SignedKind.WRITE, 0, 1, TestReplica.ONE));
 
     /** A decoded vote is a slice of its message, so it would keep the padding in memory. */
     @Test

@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
-/** What a replica keeps about sequences: it refuses what an own bug would do to it. */
+/** The consensus instances of a replica. They refuse calls that only a bug in the replica would make. */
 class InstancesTest {
     private static final Certificate DECISION = certificate(SignedKind.ACCEPT, 0, 1, ONE);
     private static final Certificate LOCK = certificate(SignedKind.WRITE, 0, 1, ONE);
@@ -78,7 +78,7 @@ class InstancesTest {
     }
 
     @Test
-    void aReplicaVotesOnceARegencyAndRemembersSinceWhen() {
+    void aReplicaVotesOnceARegencyAndRemembersTheTimeOfItsFirstVote() {
         Instance instance = new Instance(1);
         assertFalse(instance.isVotedOn());
         instance.wroteAt(vote(1, SignedKind.WRITE, 0, 1, ONE), 70);
@@ -109,7 +109,7 @@ class InstancesTest {
     }
 
     @Test
-    void ofWhatWasWrittenDownTheLatestCounts() {
+    void theLatestLoggedVoteCounts() {
         Instance instance = new Instance(1);
         Vote late = vote(1, SignedKind.WRITE, 3, 1, TWO);
         instance.recallWrite(late);
@@ -125,7 +125,7 @@ class InstancesTest {
     }
 
     @Test
-    void anotherMembershipForgetsVotesOfOthersAndOwnOnesOfEarlierOnes() {
+    void aNewMembershipDropsPeersVotesAndOwnVotesOfEarlierMemberships() {
         Instance instance = new Instance(1);
         instance.propose(Instance.Proposal.byLeader(vote(0, SignedKind.PROPOSE, 0, 1, ONE)));
         instance.recallWrite(vote(1, SignedKind.WRITE, 0, 1, ONE));
@@ -145,7 +145,7 @@ class InstancesTest {
     }
 
     @Test
-    void sequencesFollowOnEachOther() {
+    void sequencesAreDeliveredAndExecutedConsecutively() {
         Instances instances = new Instances(SETTINGS, Optional.empty());
         isABug(() -> instances.deliver(2));
         isABug(() -> instances.execute(1));
@@ -159,7 +159,7 @@ class InstancesTest {
     }
 
     @Test
-    void theWindowIsBehindWhatWasExecutedAndWithinTheLog() {
+    void theWindowBeginsAfterTheExecutedSequenceAndLiesWithinTheLog() {
         Instances instances = new Instances(SETTINGS, Optional.of(TestReplica.checkpoint(4, ONE.digest())));
         assertEquals(4, instances.executed());
         assertFalse(instances.isOpen(4));
@@ -177,7 +177,7 @@ class InstancesTest {
     }
 
     @Test
-    void theLogBeginsBehindItsCheckpoint() {
+    void theLogBeginsAfterItsCheckpoint() {
         Instances instances = new Instances(SETTINGS, Optional.empty());
         instances.at(1);
         instances.at(5);
@@ -198,18 +198,18 @@ class InstancesTest {
         VoteBox box = new VoteBox();
         Vote first = vote(2, SignedKind.WRITE, 1, 1, ONE);
         Vote other = vote(2, SignedKind.WRITE, 1, 1, TWO);
-        assertTrue(box.isNews(first, 2));
+        assertTrue(box.isNew(first, 2));
         assertEquals(Optional.empty(), box.add(first, 2));
-        assertFalse(box.isNews(first, 2));
-        assertTrue(box.isNews(other, 2));
+        assertFalse(box.isNew(first, 2));
+        assertTrue(box.isNew(other, 2));
         assertEquals(Optional.of(first), box.add(other, 2));
         assertEquals(List.of(first), box.of(2));
         Vote old = vote(2, SignedKind.WRITE, 0, 1, TWO);
-        assertFalse(box.isNews(old, 2));
+        assertFalse(box.isNew(old, 2));
         assertEquals(Optional.empty(), box.add(old, 2));
         assertEquals(List.of(first), box.of(2));
         Vote late = vote(2, SignedKind.WRITE, 2, 1, TWO);
-        assertTrue(box.isNews(late, 2));
+        assertTrue(box.isNew(late, 2));
         box.add(late, 2);
         assertEquals(List.of(late), box.of(2));
         box.remove(2);
@@ -223,7 +223,7 @@ class InstancesTest {
         Vote first = vote(2, SignedKind.WRITE, 1, 1, ONE);
         Vote other = vote(2, SignedKind.WRITE, 1, 1, TWO);
         box.add(absurd, 1);
-        assertTrue(box.isNews(first, 1));
+        assertTrue(box.isNew(first, 1));
         box.add(first, 1);
         assertEquals(List.of(first, absurd), box.of(2));
         assertEquals(Optional.of(first), box.add(other, 1));

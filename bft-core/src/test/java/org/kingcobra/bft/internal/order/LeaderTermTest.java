@@ -7,7 +7,7 @@ import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.TWO;
 import static org.kingcobra.bft.internal.order.TestReplica.batch;
-import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.sent;
 import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
@@ -43,18 +43,18 @@ class LeaderTermTest {
         return new TestReplica(me, Incarnation.first(4), SETTINGS);
     }
 
-    private static List<Effect> executeNext(TestReplica scene) {
-        long sequence = scene.replica.executed() + 1;
-        return execute(scene, batch("of " + sequence));
+    private static List<Effect> executeNext(TestReplica node) {
+        long sequence = node.replica.executed() + 1;
+        return execute(node, batch("of " + sequence));
     }
 
-    private static List<Effect> execute(TestReplica scene, Batch batch) {
-        long sequence = scene.replica.executed() + 1;
-        Slot slot = scene.replica.regency().at(sequence);
-        scene.hear(
+    private static List<Effect> execute(TestReplica node, Batch batch) {
+        long sequence = node.replica.executed() + 1;
+        Slot slot = node.replica.regency().at(sequence);
+        node.receive(
                 0,
                 new Message.Decided(TestReplica.certificate(SignedKind.ACCEPT, slot, batch.digest(), 0, 1, 2), batch));
-        return scene.executes(sequence);
+        return node.executes(sequence);
     }
 
     private static Message.Sync sync(Slot slot, StopDataBody body) {
@@ -67,19 +67,19 @@ class LeaderTermTest {
                         .toList());
     }
 
-    private static void start(TestReplica scene, long membership, long regency) {
-        scene.hear(0, sync(new Slot(membership, regency, 0), TestReplica.knowsNothing()));
+    private static void start(TestReplica node, long membership, long regency) {
+        node.receive(0, sync(new Slot(membership, regency, 0), TestReplica.emptyStopData()));
     }
 
     /** Executes a change at sequence 1, and the last batch of the old membership. */
-    private static List<Effect> changeTo(TestReplica scene, Roster next) {
-        scene.decides(1, ONE);
-        scene.happens(new Event.Executed(1, Optional.of(next), List.of()));
-        return execute(scene, Batch.EMPTY);
+    private static List<Effect> changeTo(TestReplica node, Roster next) {
+        node.decides(1, ONE);
+        node.handle(new Event.Executed(1, Optional.of(next), List.of()));
+        return execute(node, Batch.EMPTY);
     }
 
     private static boolean suspects(List<Effect> effects) {
-        return said(effects).contains("Suspect");
+        return sent(effects).contains("Suspect");
     }
 
     @Test
@@ -87,11 +87,11 @@ class LeaderTermTest {
         TestReplica leader = replica(0);
         executeNext(leader);
         leader.now += TERM;
-        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(leader.submit("a")));
-        assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), said(leader.submit("b")));
+        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), sent(leader.submit("a")));
+        assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), sent(leader.submit("b")));
         leader.submit("c");
-        assertEquals(List.of(), said(execute(leader, batch("a"))), "it proposes no more, and waits for sequence 3");
-        assertEquals(List.of("STOP 1.0"), said(execute(leader, batch("b"))));
+        assertEquals(List.of(), sent(execute(leader, batch("a"))), "it proposes no more, and waits for sequence 3");
+        assertEquals(List.of("STOP 1.0"), sent(execute(leader, batch("b"))));
     }
 
     @Test
@@ -99,7 +99,7 @@ class LeaderTermTest {
         TestReplica leader = replica(0);
         executeNext(leader);
         leader.now += TERM - 1;
-        assertEquals(List.of(), said(executeNext(leader)));
+        assertEquals(List.of(), sent(executeNext(leader)));
     }
 
     @Test
@@ -107,27 +107,27 @@ class LeaderTermTest {
         TestReplica leader = new TestReplica(0, Incarnation.first(4), SETTINGS.withTermMicros(10));
         executeNext(leader);
         leader.now += 999;
-        assertEquals(List.of(), said(executeNext(leader)));
+        assertEquals(List.of(), sent(executeNext(leader)));
         leader.now++;
-        assertEquals(List.of("STOP 1.0"), said(executeNext(leader)));
+        assertEquals(List.of("STOP 1.0"), sent(executeNext(leader)));
     }
 
     @Test
     void anIdleGroupStaysQuietAndItsLeaderServesTheNextRequest() {
         for (int me : List.of(0, 2)) {
-            TestReplica scene = replica(me);
-            executeNext(scene);
+            TestReplica node = replica(me);
+            executeNext(node);
             assertEquals(
                     List.of("Status"),
-                    said(scene.waitUntil(5 * TERM)).stream().distinct().toList());
-            scene.submit("a");
-            assertFalse(suspects(scene.waitUntil(5 * TERM + 499)));
-            assertFalse(suspects(execute(scene, batch("a"))));
+                    sent(node.waitUntil(5 * TERM)).stream().distinct().toList());
+            node.submit("a");
+            assertFalse(suspects(node.waitUntil(5 * TERM + 499)));
+            assertFalse(suspects(execute(node, batch("a"))));
         }
     }
 
     @Test
-    void aFollowerEndsTheTermOfALeaderThatGoesOn() {
+    void aFollowerEndsTheTermOfALeaderThatKeepsProposing() {
         TestReplica follower = replica(3);
         follower.now = 100;
         start(follower, 0, 1);
@@ -137,7 +137,7 @@ class LeaderTermTest {
         assertFalse(suspects(executeNext(follower)));
         follower.now++;
         assertTrue(suspects(executeNext(follower)));
-        assertTrue(said(follower.peersSuspect(0, 2)).contains("STOP 2.0"));
+        assertTrue(sent(follower.peersSuspect(0, 2)).contains("STOP 2.0"));
     }
 
     @Test
@@ -149,27 +149,27 @@ class LeaderTermTest {
         assertFalse(suspects(follower.waitUntil(TERM + 500)));
         assertTrue(suspects(follower.waitUntil(TERM + 501)));
         follower.peersSuspect(1, 2);
-        follower.hear(1, TestReplica.stop(1, 1));
-        follower.hear(2, TestReplica.stop(2, 1));
+        follower.receive(1, TestReplica.stop(1, 1));
+        follower.receive(2, TestReplica.stop(2, 1));
         assertEquals(List.of(1L, 0L), counts(follower));
         assertFalse(suspects(follower.waitUntil(TERM + 1_500)));
         assertTrue(suspects(follower.waitUntil(TERM + 1_501)), "the next leader has one timeout, and not two");
     }
 
-    private static List<Long> counts(TestReplica scene) {
-        return List.of(scene.replica.completedTerms(), scene.replica.replacedLeaders());
+    private static List<Long> counts(TestReplica node) {
+        return List.of(node.replica.completedTerms(), node.replica.replacedLeaders());
     }
 
     @Test
     void aFailedLeaderCountsAsReplacedAndItsLaterTurnsDoNotCount() {
         TestReplica follower = replica(3);
         executeNext(follower);
-        follower.happens(new Event.Unlinked(0));
+        follower.handle(new Event.Unlinked(0));
         follower.tickAt(2);
         start(follower, 0, 1);
         assertEquals(List.of(0L, 1L), counts(follower));
-        follower.hear(1, TestReplica.stop(1, 4));
-        follower.hear(2, TestReplica.stop(2, 4));
+        follower.receive(1, TestReplica.stop(1, 4));
+        follower.receive(2, TestReplica.stop(2, 4));
         assertTrue(suspects(follower.tickAt(3)), "at once, since its link is closed");
         start(follower, 0, 5);
         assertEquals(List.of(1L, 1L), counts(follower));
@@ -183,8 +183,8 @@ class LeaderTermTest {
         List<Effect> effects = changeTo(follower, REJOINED);
         assertTrue(effects.contains(new Effect.Broadcast(new Message.Suspect(1, 4))), effects::toString);
         assertEquals(1, follower.replica.leader());
-        follower.hear(1, new Message.Suspect(1, 4));
-        assertEquals(List.of("STOP 5.0"), said(follower.hear(2, new Message.Suspect(1, 4))));
+        follower.receive(1, new Message.Suspect(1, 4));
+        assertEquals(List.of("STOP 5.0"), sent(follower.receive(2, new Message.Suspect(1, 4))));
         start(follower, 1, 5);
         assertEquals(List.of(0L, 0L), counts(follower));
         follower.now += 10;
@@ -199,7 +199,7 @@ class LeaderTermTest {
         TestReplica follower = replica(3);
         start(follower, 0, 5);
         follower.now += TERM - 10;
-        follower.hear(1, TestReplica.stop(1, 6));
+        follower.receive(1, TestReplica.stop(1, 6));
         changeTo(follower, REJOINED);
         start(follower, 1, 5);
         follower.now += 10;
@@ -214,9 +214,9 @@ class LeaderTermTest {
         start(follower, 0, 2);
         changeTo(follower, REJOINED);
         Message propose = new Message.Propose(vote(0, SignedKind.PROPOSE, new Slot(1, 0, 3), TWO.digest()), TWO);
-        assertEquals(List.of(), said(follower.hear(0, propose)));
+        assertEquals(List.of(), sent(follower.receive(0, propose)));
         Message stop = new Message.Stop(vote(0, SignedKind.STOP, new Slot(1, 1, 0), Digest.ZERO));
-        assertEquals(List.of(), said(follower.hear(0, stop)));
+        assertEquals(List.of(), sent(follower.receive(0, stop)));
     }
 
     @Test
@@ -224,19 +224,19 @@ class LeaderTermTest {
         TestReplica follower = replica(3);
         start(follower, 0, 2);
         changeTo(follower, REJOINED);
-        follower.hear(0, new Message.Propose(vote(0, SignedKind.PROPOSE, new Slot(1, 0, 3), TWO.digest()), TWO));
-        List<String> said = said(follower.waitUntil(1_200));
+        follower.receive(0, new Message.Propose(vote(0, SignedKind.PROPOSE, new Slot(1, 0, 3), TWO.digest()), TWO));
+        List<String> sent = sent(follower.waitUntil(1_200));
         assertTrue(
-                said.contains("WRITE 0.3") && said.stream().noneMatch(words -> words.startsWith("STOP")),
-                said::toString);
+                sent.contains("WRITE 0.3") && sent.stream().noneMatch(words -> words.startsWith("STOP")),
+                sent::toString);
         assertEquals(0, follower.replica.leader());
     }
 
     @Test
     void aReplicaWithoutACarriedRegencyFollowsTheHighestThatACorrectOneWants() {
         TestReplica follower = replica(3);
-        assertEquals(List.of(), said(follower.hear(0, new Message.Suspect(0, Long.MAX_VALUE))));
-        assertEquals(List.of("Suspect", "STOP 6.0"), said(follower.hear(1, new Message.Suspect(0, 5))));
+        assertEquals(List.of(), sent(follower.receive(0, new Message.Suspect(0, Long.MAX_VALUE))));
+        assertEquals(List.of("Suspect", "STOP 6.0"), sent(follower.receive(1, new Message.Suspect(0, 5))));
     }
 
     @Test
@@ -265,7 +265,7 @@ class LeaderTermTest {
         execute(follower, ONE);
         Certificate other = TestReplica.certificate(SignedKind.ACCEPT, 0, 1, ONE);
         int before = follower.signatureChecks;
-        follower.hear(1, sync(new Slot(0, 1, 0), new StopDataBody(Optional.empty(), List.of(other), List.of())));
+        follower.receive(1, sync(new Slot(0, 1, 0), new StopDataBody(Optional.empty(), List.of(other), List.of())));
         assertEquals(1, follower.replica.regency().regency());
         assertEquals(1 + 3, follower.signatureChecks - before, "the SYNC and its STOPDATAs");
     }
@@ -275,14 +275,14 @@ class LeaderTermTest {
     void aLeaderRefusesInvalidSignaturesUnderADecisionThatItKnows() {
         TestReplica leader = replica(1);
         execute(leader, ONE);
-        leader.hear(0, TestReplica.stop(0, 1));
-        leader.hear(2, TestReplica.stop(2, 1));
+        leader.receive(0, TestReplica.stop(0, 1));
+        leader.receive(2, TestReplica.stop(2, 1));
         Certificate valid = TestReplica.certificate(SignedKind.ACCEPT, 0, 1, ONE);
         TreeMap<Integer, ByteString> signatures = new TreeMap<>(valid.signatures());
         signatures.put(3, signatures.get(0));
         Certificate invalid = new Certificate(valid.kind(), valid.slot(), valid.digest(), signatures);
         StopDataBody body = new StopDataBody(Optional.empty(), List.of(invalid), List.of());
-        leader.hear(3, new Message.StopData(TestReplica.stopData(3, 1, body)));
+        leader.receive(3, new Message.StopData(TestReplica.stopData(3, 1, body)));
         assertEquals(Optional.of(Refusal.INVALID_PROOF), leader.replica.refusal());
     }
 }

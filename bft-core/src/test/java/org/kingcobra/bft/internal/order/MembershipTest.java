@@ -20,7 +20,8 @@ class MembershipTest {
         assertTrue(MEMBERSHIP.verifies(signed));
         assertFalse(MEMBERSHIP.verifies(moved(signed, new Slot(0, 1, 1), ONE)));
         assertTrue(MEMBERSHIP.verifies(signed));
-        assertFalse(MEMBERSHIP.verifies(moved(signed, new Slot(0, 0, 9), ONE))); // which shares its place
+        assertFalse(MEMBERSHIP.verifies(
+                moved(signed, new Slot(0, 0, 9), ONE))); // This slot has the same index in the cache.
         assertTrue(MEMBERSHIP.verifies(signed));
         assertFalse(MEMBERSHIP.verifies(moved(signed, signed.slot(), TWO)));
     }

@@ -48,7 +48,7 @@ class MessageCodecTest {
         return Stream.of(
                 TestReplica.propose(1, 2, ONE),
                 TestReplica.propose(1, 2, ONE).inlineUpTo(0),
-                TestReplica.cast(3, SignedKind.WRITE, 1, 2, ONE),
+                TestReplica.voteMessage(3, SignedKind.WRITE, 1, 2, ONE),
                 TestReplica.stop(2, 5),
                 new Message.StopData(data),
                 TestReplica.sync(new Slot(0, 3, 0), List.of(data, TestReplica.stopData(1, 3, BODY))),
@@ -80,7 +80,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void everyMessageComesBackAsItWas(Message message) {
+    void everyMessageSurvivesEncodingAndDecoding(Message message) {
         assertEquals(Optional.of(message), MessageCodec.decode(MessageCodec.encode(message)));
     }
 
@@ -98,7 +98,7 @@ class MessageCodecTest {
     @ParameterizedTest
     @MethodSource("messages")
     void everyMessageHasAHandler(Message message) {
-        assertDoesNotThrow(() -> TestReplica.of(1).hear(2, message));
+        assertDoesNotThrow(() -> TestReplica.of(1).receive(2, message));
     }
 
     @Test
@@ -124,7 +124,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("records")
-    void everyRecordOfTheLogComesBackAsItWas(LogRecord entry) {
+    void everyLogRecordSurvivesEncodingAndDecoding(LogRecord entry) {
         assertEquals(Optional.of(entry), LogRecordCodec.decode(LogRecordCodec.encode(entry)));
     }
 
@@ -158,9 +158,9 @@ class MessageCodecTest {
         assertEquals(Optional.empty(), FormatVersion.V2.agreeWith(0));
     }
 
-    /** It stays in the SYNC of a regency, which everybody keeps and gives to others. */
+    /** A STOPDATA stays in the SYNC of its regency, which every replica keeps and relays. */
     @Test
-    void aStopDataHoldsNothingButWhatItIsToSay() {
+    void aStopDataWithUnknownFieldsIsRefused() {
         ByteString padding = UnknownFieldSet.newBuilder()
                 .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
                 .build()
@@ -171,15 +171,15 @@ class MessageCodecTest {
     }
 
     @Test
-    void whatAReplicaProvesAboutItselfComesBackAsItWas() {
+    void aStopDataBodySurvivesEncodingAndDecoding() {
         assertEquals(Optional.of(BODY), MessageCodec.decodeStopData(MessageCodec.encode(BODY)));
         assertEquals(
-                Optional.of(TestReplica.knowsNothing()),
-                MessageCodec.decodeStopData(MessageCodec.encode(TestReplica.knowsNothing())));
+                Optional.of(TestReplica.emptyStopData()),
+                MessageCodec.decodeStopData(MessageCodec.encode(TestReplica.emptyStopData())));
     }
 
     @Test
-    void onlyQuestionsAreForAReplicaWithoutMemory() {
+    void onlyStatusAndFetchAreOpenToAnAmnesiacReplica() {
         List<String> questions = messages()
                 .filter(Message::isFetch)
                 .map(message -> message.getClass().getSimpleName())
@@ -188,7 +188,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void bytesThatAreNothingAreNothing() {
+    void malformedBytesDecodeToNothing() {
         ByteString noise = ByteString.copyFromUtf8("\u0007noise");
         assertEquals(Optional.empty(), MessageCodec.decode(noise));
         assertEquals(Optional.empty(), MessageCodec.decode(ByteString.EMPTY));
@@ -198,7 +198,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void aVoteOfNoKindOrAtNoPlaceIsNothing() throws InvalidProtocolBufferException {
+    void aVoteWithAnInvalidKindDigestOrSlotDecodesToNothing() throws InvalidProtocolBufferException {
         Message vote = new Message.VoteMessage(TestReplica.vote(1, SignedKind.WRITE, 1, 2, ONE));
         VoteProto good = OrderMessage.parseFrom(MessageCodec.encode(vote)).getCast();
         SlotProto slot = good.getSlot();
@@ -260,7 +260,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void aBatchIsWhatItsBytesAre() {
+    void aBatchIsIdentifiedByItsBytes() {
         assertEquals(ONE, Batch.of(ONE.envelopes()));
         assertEquals(ONE.hashCode(), Batch.of(ONE.envelopes()).hashCode());
         assertFalse(ONE.equals(TestReplica.TWO));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.function.Executable;
 
 class OrderSettingsTest {
     @Test
-    void whatCannotWorkIsRefusedByName() {
+    void anInvalidSettingIsRefusedByName() {
         refuses(
                 "window",
                 () -> OrderSettings.DEFAULT
@@ -39,7 +39,7 @@ class OrderSettingsTest {
                         .withPendingEnvelopesMax(1)
                         .withTimersMicros(1, 1, 1));
         refuses(
-                "room",
+                "pool",
                 () -> OrderSettings.DEFAULT
                         .withWindow(1, 1)
                         .withBatchesUpTo(1, 1)
@@ -74,7 +74,7 @@ class OrderSettingsTest {
     }
 
     @Test
-    void theLeastThatWorksIsTaken() {
+    void theSmallestValidSettingsAreAccepted() {
         assertEquals(
                 3,
                 OrderSettings.DEFAULT

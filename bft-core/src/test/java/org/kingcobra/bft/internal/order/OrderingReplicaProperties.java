@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** One replica, replica 1 of 4, told by hand what the others say. */
+/** Replica 1 of 4. The test supplies the messages of the others. */
 class OrderingReplicaProperties {
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
             .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
@@ -41,12 +41,12 @@ class OrderingReplicaProperties {
     @Example
     void aValidProposalIsWrittenThenAcceptedThenDelivered() {
         assertEquals(List.of("WRITE"), votes(propose(ONE)));
-        hear(0, cast(0, SignedKind.WRITE, ONE));
-        assertEquals(List.of(), votes(hear(2, cast(2, SignedKind.WRITE, ONE))), "it waits for the last vote");
-        assertEquals(List.of("ACCEPT"), votes(hear(3, cast(3, SignedKind.WRITE, ONE))));
-        hear(0, cast(0, SignedKind.ACCEPT, ONE));
-        hear(2, cast(2, SignedKind.ACCEPT, ONE));
-        List<Effect> last = hear(3, cast(3, SignedKind.ACCEPT, ONE));
+        receive(0, voteMessage(0, SignedKind.WRITE, ONE));
+        assertEquals(List.of(), votes(receive(2, voteMessage(2, SignedKind.WRITE, ONE))), "it waits for the last vote");
+        assertEquals(List.of("ACCEPT"), votes(receive(3, voteMessage(3, SignedKind.WRITE, ONE))));
+        receive(0, voteMessage(0, SignedKind.ACCEPT, ONE));
+        receive(2, voteMessage(2, SignedKind.ACCEPT, ONE));
+        List<Effect> last = receive(3, voteMessage(3, SignedKind.ACCEPT, ONE));
         assertTrue(last.stream()
                 .anyMatch(effect -> effect instanceof Effect.Deliver deliver
                         && deliver.decision().isValid(MEMBERSHIP, SignedKind.ACCEPT)
@@ -56,9 +56,9 @@ class OrderingReplicaProperties {
     @Example
     void aReplicaCountsOnceHoweverOftenItVotes() {
         propose(ONE);
-        hear(0, cast(0, SignedKind.WRITE, ONE));
-        assertEquals(List.of(), votes(hear(2, cast(0, SignedKind.WRITE, ONE))));
-        assertEquals(List.of(), votes(hear(3, forged(3))));
+        receive(0, voteMessage(0, SignedKind.WRITE, ONE));
+        assertEquals(List.of(), votes(receive(2, voteMessage(0, SignedKind.WRITE, ONE))));
+        assertEquals(List.of(), votes(receive(3, forged(3))));
     }
 
     @Example
@@ -72,8 +72,8 @@ class OrderingReplicaProperties {
     @Example
     void aReplicaThatWritesTwoValuesIsProvedByzantine() {
         propose(ONE);
-        hear(2, cast(2, SignedKind.WRITE, ONE));
-        assertEquals(List.of(2), accused(hear(2, cast(2, SignedKind.WRITE, TWO))));
+        receive(2, voteMessage(2, SignedKind.WRITE, ONE));
+        assertEquals(List.of(2), accused(receive(2, voteMessage(2, SignedKind.WRITE, TWO))));
     }
 
     @Example
@@ -84,38 +84,38 @@ class OrderingReplicaProperties {
     }
 
     @Example
-    void whoAskedForALaterRegencyVotesNoMoreInThis() {
-        hear(2, stop(2, 1));
-        assertEquals(List.of("STOP"), votes(hear(3, stop(3, 1))));
+    void aReplicaThatSentStopVotesNoMoreInItsRegency() {
+        receive(2, stop(2, 1));
+        assertEquals(List.of("STOP"), votes(receive(3, stop(3, 1))));
         assertEquals(List.of(), votes(propose(ONE)));
     }
 
-    /** Whatever a peer sends: no exception, no vote. */
+    /** Arbitrary bytes from a peer cause no exception and no vote. */
     @Property(tries = 500)
     void noiseChangesNothing(@ForAll byte[] noise) {
         MessageCodec.decode(ByteString.copyFrom(noise))
-                .ifPresent(message -> assertEquals(List.of(), votes(hear(0, message))));
+                .ifPresent(message -> assertEquals(List.of(), votes(receive(0, message))));
     }
 
-    /** One bit of a true message changed: no exception, and no vote for anything but the true value. */
+    /** A valid message with one flipped bit causes no exception, and no vote for another value. */
     @Property(tries = 500)
     void aChangedBitChangesNothing(@ForAll int at) {
         byte[] bytes = MessageCodec.encode(new Message.Propose(vote(0, SignedKind.PROPOSE, ONE), ONE))
                 .toByteArray();
         bytes[Math.floorMod(at >> 3, bytes.length)] ^= (byte) (1 << (at & 7));
         Optional<Message> message = MessageCodec.decode(ByteString.copyFrom(bytes));
-        message.ifPresent(changed -> assertEquals(List.of(), votes(hear(0, changed))));
+        message.ifPresent(changed -> assertEquals(List.of(), votes(receive(0, changed))));
     }
 
-    private List<Effect> hear(int from, Message message) {
+    private List<Effect> receive(int from, Message message) {
         return replica.step(new Event.Received(from, message), 1);
     }
 
     private List<Effect> propose(Batch batch) {
-        return hear(0, new Message.Propose(vote(0, SignedKind.PROPOSE, batch), batch));
+        return receive(0, new Message.Propose(vote(0, SignedKind.PROPOSE, batch), batch));
     }
 
-    private static Message cast(int from, SignedKind kind, Batch batch) {
+    private static Message voteMessage(int from, SignedKind kind, Batch batch) {
         return new Message.VoteMessage(vote(from, kind, batch));
     }
 
@@ -158,7 +158,7 @@ class OrderingReplicaProperties {
         return accused;
     }
 
-    /** Finds everything valid but what says that it is forged. */
+    /** Accepts every batch, unless an envelope's text marks it as forged. */
     private static final class Trusting implements Validation {
         @Override
         public Verdict judge(Batch batch, long sequence) {

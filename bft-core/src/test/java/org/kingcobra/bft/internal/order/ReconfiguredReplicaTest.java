@@ -35,83 +35,83 @@ class ReconfiguredReplicaTest {
     private static final Identity NEW = Identities.wellKnown("newcomer");
 
     private static TestReplica reconfigured(boolean votes) {
-        TestReplica scene = new TestReplica(1, Incarnation.first(4), TestReplica.SETTINGS);
+        TestReplica node = new TestReplica(1, Incarnation.first(4), TestReplica.SETTINGS);
         ConfigurationChain chain = TestReplica.MEMBERSHIP.chain();
-        scene.replica.learn(chain.trusting(List.of(
+        node.replica.learn(chain.trusting(List.of(
                 ChainLink.unsigned(chain.newest().with(4, new Member(NEW.id(), "", votes))))));
-        scene.decides(1, TestReplica.ONE);
-        scene.happens(new Event.Executed(
+        node.decides(1, TestReplica.ONE);
+        node.handle(new Event.Executed(
                 1, Optional.of(new Roster(ID, 3, Collections.nCopies(5, Digest.ZERO), 3, List.of())), List.of()));
-        scene.goesTo(2, Digest.ZERO);
-        return scene;
+        node.executesUpTo(2, Digest.ZERO);
+        return node;
     }
 
-    private static boolean delivers(TestReplica scene, long membership, int... signers) {
+    private static boolean delivers(TestReplica node, long membership, int... signers) {
         Certificate decision =
                 TestReplica.certificate(SignedKind.ACCEPT, new Slot(membership, 0, 3), Batch.EMPTY.digest(), signers);
-        return TestReplica.count(scene.hear(0, new Message.Decided(decision, Batch.EMPTY)), Effect.Deliver.class) > 0;
+        return TestReplica.count(node.receive(0, new Message.Decided(decision, Batch.EMPTY)), Effect.Deliver.class) > 0;
     }
 
     @Test
     void onlyTheQuorumOfItsOwnConfigurationDecidesASequence() {
-        TestReplica scene = reconfigured(true);
-        assertFalse(delivers(scene, 0, 0, 1, 2, 3), "a retired configuration");
-        assertFalse(delivers(scene, Membership.idAfter(ID, 2), 0, 1, 2, 3), "an unknown configuration");
-        assertFalse(delivers(scene, ID, 0, 2, 3), "the old quorum");
-        assertTrue(delivers(scene, ID, 0, 1, 2, 3));
+        TestReplica node = reconfigured(true);
+        assertFalse(delivers(node, 0, 0, 1, 2, 3), "a retired configuration");
+        assertFalse(delivers(node, Membership.idAfter(ID, 2), 0, 1, 2, 3), "an unknown configuration");
+        assertFalse(delivers(node, ID, 0, 2, 3), "the old quorum");
+        assertTrue(delivers(node, ID, 0, 1, 2, 3));
     }
 
     @Test
     void theVoteOfALearnerIsNotCountedUnverified() {
-        TestReplica scene = reconfigured(false);
-        scene.hear(
+        TestReplica node = reconfigured(false);
+        node.receive(
                 4,
                 new Message.VoteMessage(TestReplica.MEMBERSHIP.sign(
                         4, NEW, SignedKind.ACCEPT, new Slot(ID, 0, 3), Batch.EMPTY.digest())));
-        assertEquals(Optional.of(Refusal.INVALID_SIGNATURE), scene.replica.refusal());
+        assertEquals(Optional.of(Refusal.INVALID_SIGNATURE), node.replica.refusal());
     }
 
     private static TestReplica follower() {
         return new TestReplica(1, Incarnation.first(4), TestReplica.SETTINGS);
     }
 
-    private static void learn(TestReplica scene, UnaryOperator<Configuration> change) {
-        ConfigurationChain chain = scene.replica.membership().chain();
-        scene.replica.learn(chain.trusting(List.of(ChainLink.unsigned(change.apply(chain.newest())))));
+    private static void learn(TestReplica node, UnaryOperator<Configuration> change) {
+        ConfigurationChain chain = node.replica.membership().chain();
+        node.replica.learn(chain.trusting(List.of(ChainLink.unsigned(change.apply(chain.newest())))));
     }
 
-    /** The leader is dead, so the quorum needs seat 3. */
+    /** The leader is dead, so the quorum needs replica 3. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aSeatThatIsBeingRemovedSuspectsUnlessItsLinkHasAnotherKey(boolean wasReplaced) {
-        TestReplica scene = follower();
+    void theSuspicionOfALeavingReplicaCountsUnlessItsLinkHasAnotherKey(boolean wasReplaced) {
+        TestReplica node = follower();
         if (wasReplaced) {
-            learn(scene, now -> now.with(3, new Member(NEW.id(), "", true)));
+            learn(node, now -> now.with(3, new Member(NEW.id(), "", true)));
         }
-        learn(scene, now -> now.without(3));
-        scene.hear(2, new Message.Suspect(0, 0));
+        learn(node, now -> now.without(3));
+        node.receive(2, new Message.Suspect(0, 0));
         assertEquals(
                 !wasReplaced,
-                TestReplica.said(scene.hear(3, new Message.Suspect(0, 0))).contains("STOP 1.0"));
+                TestReplica.sent(node.receive(3, new Message.Suspect(0, 0))).contains("STOP 1.0"));
     }
 
-    /** Seat 2 is the one faulty voter of configuration 1, and signs with a wrong key. */
+    /** Replica 2 is the one faulty voter of configuration 1, and signs with a wrong key. */
     @Test
     void anEarlyVoteOfAReplacedKeyDoesNotCountForItsSuccessor() {
-        TestReplica scene = follower();
+        TestReplica node = follower();
         Slot slot = new Slot(ID, 0, 3);
         Digest empty = Batch.EMPTY.digest();
-        scene.hear(3, new Message.VoteMessage(TestReplica.vote(3, SignedKind.WRITE, slot, empty)));
-        learn(scene, now -> now.with(3, new Member(NEW.id(), "", true)));
-        scene.decides(1, TestReplica.ONE);
-        scene.happens(new Event.Executed(
+        node.receive(3, new Message.VoteMessage(TestReplica.vote(3, SignedKind.WRITE, slot, empty)));
+        learn(node, now -> now.with(3, new Member(NEW.id(), "", true)));
+        node.decides(1, TestReplica.ONE);
+        node.handle(new Event.Executed(
                 1, Optional.of(new Roster(ID, 3, Collections.nCopies(4, Digest.ZERO), 3, List.of())), List.of()));
-        scene.goesTo(2, Digest.ZERO);
-        scene.hear(0, new Message.Propose(TestReplica.vote(0, SignedKind.PROPOSE, slot, empty), Batch.EMPTY));
-        scene.hear(0, new Message.VoteMessage(TestReplica.vote(0, SignedKind.WRITE, slot, empty)));
+        node.executesUpTo(2, Digest.ZERO);
+        node.receive(0, new Message.Propose(TestReplica.vote(0, SignedKind.PROPOSE, slot, empty), Batch.EMPTY));
+        node.receive(0, new Message.VoteMessage(TestReplica.vote(0, SignedKind.WRITE, slot, empty)));
         Vote invalid = TestReplica.MEMBERSHIP.sign(2, NEW, SignedKind.WRITE, slot, empty);
-        assertEquals(List.of(), TestReplica.said(scene.hear(2, new Message.VoteMessage(invalid))));
+        assertEquals(List.of(), TestReplica.sent(node.receive(2, new Message.VoteMessage(invalid))));
         Vote valid = TestReplica.MEMBERSHIP.sign(3, NEW, SignedKind.WRITE, slot, empty);
-        assertEquals(List.of("ACCEPT 0.3"), TestReplica.said(scene.hear(3, new Message.VoteMessage(valid))));
+        assertEquals(List.of("ACCEPT 0.3"), TestReplica.sent(node.receive(3, new Message.VoteMessage(valid))));
     }
 }

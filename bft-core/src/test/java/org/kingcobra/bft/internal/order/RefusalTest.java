@@ -46,9 +46,9 @@ class RefusalTest {
     @MethodSource("refused")
     void aRefusedMessageLeavesItsReasonAndAUsedOneLeavesNone(Refusal reason, Message message) {
         TestReplica follower = TestReplica.of(1);
-        assertEquals(List.of(), follower.hear(2, message));
+        assertEquals(List.of(), follower.receive(2, message));
         assertEquals(Optional.of(reason), follower.replica.refusal());
-        follower.hear(0, propose(0, 1, ONE));
+        follower.receive(0, propose(0, 1, ONE));
         assertEquals(Optional.empty(), follower.replica.refusal());
     }
 }

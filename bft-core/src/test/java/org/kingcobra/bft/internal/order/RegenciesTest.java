@@ -28,7 +28,7 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
-/** What a replica keeps about leaders, about waiting envelopes and about who sits where. */
+/** A replica's regencies, its leader timeout and its roster. */
 class RegenciesTest {
     private static final Certificate DECISION = certificate(SignedKind.ACCEPT, 0, 1, ONE);
     private static final Certificate LOCK = certificate(SignedKind.WRITE, 0, 1, ONE);
@@ -38,7 +38,7 @@ class RegenciesTest {
     }
 
     @Test
-    void regenciesAreAskedForByTheHighestOfSoMany() {
+    void theHighestStopOfEachReplicaCounts() {
         Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
         assertEquals(0, regencies.askedForBy(1));
         regencies.addStop(TestReplica.stop(1, 3).vote());
@@ -62,7 +62,7 @@ class RegenciesTest {
         assertFalse(regencies.isActive());
         assertFalse(regencies.isSynced());
         assertEquals(2, regencies.leader());
-        SyncChoice choice = SyncChoice.of(List.of(TestReplica.knowsNothing()));
+        SyncChoice choice = SyncChoice.of(List.of(TestReplica.emptyStopData()));
         Slot one = new Slot(0, 1, 0);
         isABug(() -> regencies.start(TestReplica.sync(one, List.of()), choice));
         regencies.start(TestReplica.sync(new Slot(0, 2, 0), List.of()), choice);
@@ -81,10 +81,10 @@ class RegenciesTest {
     }
 
     @Test
-    void theFirstStopDataOfEachCountsUntilTheNextRegency() {
+    void theFirstStopDataOfEachReplicaCountsUntilTheNextRegency() {
         Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
         regencies.install(1);
-        SignedStopData first = TestReplica.stopData(2, 1, TestReplica.knowsNothing());
+        SignedStopData first = TestReplica.stopData(2, 1, TestReplica.emptyStopData());
         regencies.addStopData(first, 3);
         regencies.addStopData(
                 TestReplica.stopData(2, 1, new StopDataBody(Optional.empty(), List.of(), List.of(LOCK))), 2);
@@ -97,13 +97,13 @@ class RegenciesTest {
     }
 
     @Test
-    void whatAnEarlierRunPromisedBindsInItsMembership() {
+    void aPromiseOfAnEarlierRunBindsInItsMembership() {
         PastVotes past = new PastVotes();
-        past.wrote(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 3, 1, ONE), ONE));
-        past.accepted(new LogRecord.Accepted(vote(1, SignedKind.ACCEPT, 2, 1, ONE), LOCK));
-        past.stopped(new LogRecord.Stopped(TestReplica.stop(1, 5).vote()));
-        past.stopped(new LogRecord.Stopped(TestReplica.stop(1, 4).vote()));
-        past.led(new LogRecord.Led(new Slot(0, 1, 0)));
+        past.add(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 3, 1, ONE), ONE));
+        past.add(new LogRecord.Accepted(vote(1, SignedKind.ACCEPT, 2, 1, ONE), LOCK));
+        past.add(new LogRecord.Stopped(TestReplica.stop(1, 5).vote()));
+        past.add(new LogRecord.Stopped(TestReplica.stop(1, 4).vote()));
+        past.add(new LogRecord.Led(new Slot(0, 1, 0)));
         assertEquals(3, past.regency(0));
         assertEquals(0, past.regency(1));
         assertEquals(5, past.stop(0).orElseThrow().slot().regency());
@@ -111,13 +111,13 @@ class RegenciesTest {
         assertTrue(past.hasLed(0, 1) && past.hasLed(0, 0));
         assertFalse(past.hasLed(0, 2));
         assertFalse(past.hasLed(1, 0));
-        assertTrue(past.decided(new LogRecord.Decided(DECISION, ONE)));
+        past.add(new LogRecord.Decided(DECISION, ONE));
         Regencies regencies = new Regencies(MEMBERSHIP, past);
         assertEquals(3, regencies.installed());
         assertEquals(5, regencies.stopped());
         assertFalse(regencies.isSynced());
-        past.led(new LogRecord.Led(new Slot(0, 7, 0)));
-        assertEquals(7, past.regency(0), "who led was there");
+        past.add(new LogRecord.Led(new Slot(0, 7, 0)));
+        assertEquals(7, past.regency(0), "a leader has entered its regency");
     }
 
     @Test
@@ -134,19 +134,19 @@ class RegenciesTest {
             timeout.backOff(0);
         }
         assertEquals(50 + 64_000, timeout.startByMicros());
-        }
-
-@Test
-void theStatusPeriodIsShorterWhileWorkIsUnfinished() {
-TestReplica follower = TestReplica.of(1);
-follower.tickAt(207);
-assertEquals(207 + 200, follower.replica.nextWakeMicros());
-follower.decides(2, TestReplica.ONE);
-assertEquals(207 + 100, follower.replica.nextWakeMicros());
-}
+    }
 
     @Test
-    void timeoutHalvesWhereHalfIsEnoughAndNothingWaitsOn() {
+    void theStatusPeriodIsShorterWhileWorkIsUnfinished() {
+        TestReplica follower = TestReplica.of(1);
+        follower.tickAt(207);
+        assertEquals(207 + 200, follower.replica.nextWakeMicros());
+        follower.decides(2, TestReplica.ONE);
+        assertEquals(207 + 100, follower.replica.nextWakeMicros());
+    }
+
+    @Test
+    void timeoutHalvesIfHalfSufficesAndNoOldRequestIsPending() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
         timeout.reset(50);
         timeout.backOff(0);
@@ -163,9 +163,12 @@ assertEquals(207 + 100, follower.replica.nextWakeMicros());
         assertEquals(2_052 + 1_000, timeout.startByMicros());
     }
 
-    /** Else a leader, or a client that goes to one replica alone, could keep it long for ever, and each silent leader would cost as much. */
+    /**
+     * Otherwise a leader, or a client that sends to one replica alone, could keep the timeout long for ever. Each
+     * silent leader would then cost that long.
+     */
     @Test
-    void timeoutThatIsUsedIsTriedWithLessNowAndThen() {
+    void aNeededTimeoutIsStillHalvedNowAndThen() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
         timeout.reset(50);
         timeout.backOff(50);
@@ -176,7 +179,7 @@ assertEquals(207 + 100, follower.replica.nextWakeMicros());
     }
 
     @Test
-    void seatsAreOfTheLivesThatTheyName() {
+    void aRosterHoldsOneIncarnationOfEachReplica() {
         Roster genesis = Roster.genesis(4);
         assertTrue(genesis.holds(2, Digest.ZERO));
         Roster next = genesis.replaced(2, ONE.digest(), 9);
@@ -196,8 +199,8 @@ assertEquals(207 + 100, follower.replica.nextWakeMicros());
     }
 
     @Test
-    void signedStopDataIsOfItsBytesAndRegency() {
-        SignedStopData data = TestReplica.stopData(2, 3, TestReplica.knowsNothing());
+    void theSignatureOfAStopDataCoversItsBytesAndRegency() {
+        SignedStopData data = TestReplica.stopData(2, 3, TestReplica.emptyStopData());
         assertTrue(data.isSigned(MEMBERSHIP, new Slot(0, 3, 0)));
         assertFalse(data.isSigned(MEMBERSHIP, new Slot(0, 4, 0)));
         assertFalse(new SignedStopData(data.vote(), ByteString.copyFromUtf8("other"))

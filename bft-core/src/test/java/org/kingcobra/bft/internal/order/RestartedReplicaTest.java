@@ -30,7 +30,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** What binds replica 1 of 4 when it starts again with what it has written down. */
+/** The promises that bind replica 1 of 4 when it restarts from its log. */
 class RestartedReplicaTest {
     private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(1, 1)
@@ -58,8 +58,8 @@ class RestartedReplicaTest {
                 new Incarnation(Digest.ZERO, genesis, Optional.empty(), Optional.empty(), records));
     }
 
-    private List<Effect> hear(int from, Message message) {
-        return TestReplica.happens(replica, new Event.Received(from, message), 1);
+    private List<Effect> receive(int from, Message message) {
+        return TestReplica.handle(replica, new Event.Received(from, message), 1);
     }
 
     private static Vote vote(int from, SignedKind kind, Slot slot, Digest digest) {
@@ -73,7 +73,7 @@ class RestartedReplicaTest {
     private List<Effect> propose(long regency, Batch batch) {
         int leader = MEMBERSHIP.leader(regency);
         Vote vote = vote(leader, SignedKind.PROPOSE, MEMBERSHIP.slot(regency, 1), batch.digest());
-        return hear(leader, new Message.Propose(vote, batch));
+        return receive(leader, new Message.Propose(vote, batch));
     }
 
     private static List<SignedStopData> proofs(long regency) {
@@ -84,7 +84,7 @@ class RestartedReplicaTest {
                 .toList();
     }
 
-    /** Of a regency for which the others have asked, and this replica was not needed. */
+    /** The SYNC of a regency that the others have installed without this replica's STOP. */
     private static Message.Sync sync(long regency) {
         List<SignedStopData> proofs = proofs(regency);
         Slot slot = MEMBERSHIP.slot(regency, 0);
@@ -109,26 +109,26 @@ class RestartedReplicaTest {
     }
 
     @Test
-    void aRegencyThatASyncStartedIsWrittenDownBeforeTheFirstVoteInIt() {
-        List<LogRecord> written = records(hear(2, sync(2)));
+    void aRegencyThatASyncStartedIsLoggedBeforeTheFirstVoteInIt() {
+        List<LogRecord> written = records(receive(2, sync(2)));
         assertEquals(List.of(new LogRecord.Entered(sync(2))), written);
         assertTrue(votes(propose(2)));
-        assertEquals(List.of(), records(hear(2, sync(2))), "it is written down once");
+        assertEquals(List.of(), records(receive(2, sync(2))), "it is written down once");
     }
 
     @Test
-    void whoWasInARegencyVotesInNoLowerOneAfterARestartAlthoughItHasNotVotedThere() {
-        List<LogRecord> written = records(hear(2, sync(2)));
+    void anEnteredRegencyBindsAfterARestartEvenWithoutAVoteInIt() {
+        List<LogRecord> written = records(receive(2, sync(2)));
         replica = started(written);
         assertFalse(votes(propose(0)));
         assertFalse(votes(propose(2)), "its SYNC is to be seen again first");
-        assertTrue(votes(hear(2, sync(2))), "it has kept the early proposal");
+        assertTrue(votes(receive(2, sync(2))), "it has kept the early proposal");
         replica = started(List.of());
         assertTrue(votes(propose(0)), "nothing else keeps it from voting");
     }
 
     @Test
-    void whoWroteOneValueBeforeARestartWritesNoOtherInTheRegency() {
+    void aRestartedReplicaWritesNoOtherValueInTheRegency() {
         List<LogRecord> written = records(propose(0));
         replica = started(written);
         assertFalse(votes(propose(0, TWO)));
@@ -137,11 +137,11 @@ class RestartedReplicaTest {
     }
 
     @Test
-    void whoAcceptedOneValueBeforeARestartAcceptsNoOtherInTheRegency() {
+    void aRestartedReplicaAcceptsNoOtherValueInTheRegency() {
         propose(0);
-        hear(0, new Message.VoteMessage(write(0, ONE)));
-        hear(2, new Message.VoteMessage(write(2, ONE)));
-        List<LogRecord> written = records(hear(3, new Message.VoteMessage(write(3, ONE))));
+        receive(0, new Message.VoteMessage(write(0, ONE)));
+        receive(2, new Message.VoteMessage(write(2, ONE)));
+        List<LogRecord> written = records(receive(3, new Message.VoteMessage(write(3, ONE))));
         assertEquals(1, written.size(), "its ACCEPT");
         replica = started(written);
         assertFalse(hasAccepted(TWO));
@@ -149,17 +149,17 @@ class RestartedReplicaTest {
         assertTrue(hasAccepted(TWO), "nothing else keeps it from voting");
     }
 
-    /** After all others have written it. */
+    /** All other replicas have sent their WRITEs. */
     private boolean hasAccepted(Batch batch) {
         List<Effect> effects = new ArrayList<>(propose(0, batch));
         for (int from : new int[] {0, 2, 3}) {
-            effects.addAll(hear(from, new Message.VoteMessage(write(from, batch))));
+            effects.addAll(receive(from, new Message.VoteMessage(write(from, batch))));
         }
         return records(effects).stream().anyMatch(LogRecord.Accepted.class::isInstance);
     }
 
     @Test
-    void whoLedBeforeARestartLeadsNoMoreAndSaysSo() {
+    void aRestartedLeaderProposesNothingAndSendsStop() {
         replica = started(List.of(new LogRecord.Led(MEMBERSHIP.slot(1, 0))));
         List<LogRecord> written = records(replica.step(new Event.Tick(), 1));
         assertTrue(
@@ -174,12 +174,12 @@ class RestartedReplicaTest {
     }
 
     @Test
-    void aLeaderWritesDownThatItLeadsAndItsSync() {
-        hear(0, stop(0));
-        List<Effect> effects = new ArrayList<>(hear(2, stop(2)));
-        effects.addAll(hear(0, new Message.StopData(proofs(1).get(0))));
-        effects.addAll(hear(2, new Message.StopData(proofs(1).get(1))));
-        effects.addAll(hear(3, new Message.StopData(proofs(1).get(2))));
+    void aLeaderLogsItsLeadAndItsSync() {
+        receive(0, stop(0));
+        List<Effect> effects = new ArrayList<>(receive(2, stop(2)));
+        effects.addAll(receive(0, new Message.StopData(proofs(1).get(0))));
+        effects.addAll(receive(2, new Message.StopData(proofs(1).get(1))));
+        effects.addAll(receive(3, new Message.StopData(proofs(1).get(2))));
         List<LogRecord> written = records(effects);
         assertTrue(written.contains(new LogRecord.Led(MEMBERSHIP.slot(1, 0))), written::toString);
         assertEquals(
@@ -195,9 +195,9 @@ class RestartedReplicaTest {
     }
 
     @Test
-    void aBatchThatItWroteStandsInItsLogOnceAndIsDeliveredAfterARestart() {
+    void aWrittenBatchIsLoggedOnceAndDeliveredAfterARestart() {
         List<LogRecord> written = new ArrayList<>(records(propose(0)));
-        written.addAll(records(hear(0, decided())));
+        written.addAll(records(receive(0, decided())));
         assertEquals(List.of(Optional.empty()), batchesOfDecisions(written));
         replica = started(written);
         assertTrue(replica.step(new Event.Tick(), 1).stream()
@@ -206,9 +206,9 @@ class RestartedReplicaTest {
     }
 
     @Test
-    void aBatchThatItDidNotWriteStandsInTheLogWithTheDecision() {
+    void anUnwrittenBatchIsLoggedWithItsDecision() {
         List<LogRecord> written = new ArrayList<>(records(propose(0, TWO)));
-        written.addAll(records(hear(0, decided())));
+        written.addAll(records(receive(0, decided())));
         assertEquals(List.of(Optional.of(ONE)), batchesOfDecisions(written));
     }
 
@@ -219,10 +219,13 @@ class RestartedReplicaTest {
                 .toList();
     }
 
-    /** Else a crash of all could take back a seat that the group relies on: the decisions that have led to it lie before it. */
+    /**
+     * Otherwise a crash of all replicas could undo a membership that the group relies on. The decisions that led to it
+     * precede this record.
+     */
     @Test
-    void aMembershipIsWrittenDownWithTheDecisionsThatHaveLedToIt() {
-        List<LogRecord> written = new ArrayList<>(records(hear(0, decided())));
+    void aMembershipIsLoggedAfterTheDecisionsThatLedToIt() {
+        List<LogRecord> written = new ArrayList<>(records(receive(0, decided())));
         Roster next = Roster.genesis(4).replaced(2, NONCE, 2);
         written.addAll(records(replica.step(new Event.Executed(1, Optional.of(next), List.of()), 1)));
         assertTrue(written.get(0) instanceof LogRecord.Decided, written::toString);
@@ -230,9 +233,9 @@ class RestartedReplicaTest {
     }
 
     @Test
-    void whoseSeatAnotherIncarnationHasTakenAsksForItAgainAlthoughItBeganWithItsMemory() {
+    void aReplacedIncarnationAsksToRejoinAlthoughItKeptItsLog() {
         replica = started(List.of(new LogRecord.Entered(MEMBERSHIP.slot(0, 0))));
-        hear(0, decided());
+        receive(0, decided());
         Roster next = Roster.genesis(4).replaced(ME, NONCE, 2);
         replica.step(new Event.Executed(1, Optional.of(next), List.of()), 1);
         assertFalse(replica.takesPart());

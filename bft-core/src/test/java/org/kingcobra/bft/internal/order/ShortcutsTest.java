@@ -10,10 +10,10 @@ import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.TWO;
 import static org.kingcobra.bft.internal.order.TestReplica.batch;
-import static org.kingcobra.bft.internal.order.TestReplica.cast;
 import static org.kingcobra.bft.internal.order.TestReplica.find;
 import static org.kingcobra.bft.internal.order.TestReplica.propose;
-import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.sent;
+import static org.kingcobra.bft.internal.order.TestReplica.voteMessage;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -56,24 +56,24 @@ class ShortcutsTest {
     private List<Effect> votes(SignedKind kind, long sequence, int... replicas) {
         List<Effect> effects = new ArrayList<>();
         for (int replica : replicas) {
-            effects.addAll(follower.hear(replica, cast(replica, kind, 0, sequence, ONE)));
+            effects.addAll(follower.receive(replica, voteMessage(replica, kind, 0, sequence, ONE)));
         }
         return effects;
     }
 
     @Test
     void withAllVotesADecisionCostsAFollowerOneSignatureCheck() {
-        follower.hear(0, propose(0, 1, ONE));
-        assertEquals(List.of("ACCEPT 0.1"), said(votes(WRITE, 1, 0, 2, 3)));
+        follower.receive(0, propose(0, 1, ONE));
+        assertEquals(List.of("ACCEPT 0.1"), sent(votes(WRITE, 1, 0, 2, 3)));
         assertTrue(find(votes(ACCEPT, 1, 0, 2, 3), Effect.Deliver.class).isPresent());
         assertEquals(1, follower.signatureChecks);
     }
 
     @Test
     void aDecisionWithOneInvalidSignatureOfFourConvincesAStranger() {
-        follower.hear(0, propose(0, 1, ONE));
+        follower.receive(0, propose(0, 1, ONE));
         votes(WRITE, 1, 0, 2, 3);
-        follower.hear(0, unsigned(0, ACCEPT, ONE));
+        follower.receive(0, unsigned(0, ACCEPT, ONE));
         Certificate decision =
                 find(votes(ACCEPT, 1, 2, 3), Effect.Deliver.class).orElseThrow().decision();
         assertTrue(decision.isValid(MEMBERSHIP, ACCEPT));
@@ -86,17 +86,17 @@ class ShortcutsTest {
 
     @Test
     void aSilentReplicaIsWaitedForOnce() {
-        follower.hear(0, propose(0, 1, ONE));
-        assertEquals(List.of(), said(votes(WRITE, 1, 0, 2)));
+        follower.receive(0, propose(0, 1, ONE));
+        assertEquals(List.of(), sent(votes(WRITE, 1, 0, 2)));
         assertEquals(follower.now + WAIT_MICROS, follower.replica.nextWakeMicros());
-        assertEquals(List.of("ACCEPT 0.1"), said(follower.tickAt(follower.now + WAIT_MICROS)));
-        follower.hear(0, propose(0, 2, ONE));
-        assertEquals(List.of("ACCEPT 0.2"), said(votes(WRITE, 2, 0, 2)));
+        assertEquals(List.of("ACCEPT 0.1"), sent(follower.tickAt(follower.now + WAIT_MICROS)));
+        follower.receive(0, propose(0, 2, ONE));
+        assertEquals(List.of("ACCEPT 0.2"), sent(votes(WRITE, 2, 0, 2)));
     }
 
     @Test
     void aReplicaThatWasLateOnceIsWaitedForAgainWhenItVotesInTime() {
-        follower.hear(0, propose(0, 1, ONE));
+        follower.receive(0, propose(0, 1, ONE));
         votes(WRITE, 1, 0, 2);
         follower.tickAt(follower.now + WAIT_MICROS);
         votes(WRITE, 1, 3);
@@ -104,40 +104,40 @@ class ShortcutsTest {
         votes(ACCEPT, 1, 3);
 
         int checks = follower.signatureChecks;
-        follower.hear(0, propose(0, 2, ONE));
-        assertEquals(List.of(), said(votes(WRITE, 2, 0, 2)));
-        assertEquals(List.of("ACCEPT 0.2"), said(votes(WRITE, 2, 3)));
+        follower.receive(0, propose(0, 2, ONE));
+        assertEquals(List.of(), sent(votes(WRITE, 2, 0, 2)));
+        assertEquals(List.of("ACCEPT 0.2"), sent(votes(WRITE, 2, 3)));
         assertEquals(checks + 1, follower.signatureChecks);
     }
 
     @ParameterizedTest
     @CsvSource({"7, 1", "8, 2", "24, 4", "64, 4"})
     void theWaitForTheLastVoteGrowsWithTheBatchUpToABound(int envelopes, int waits) {
-        TestReplica scene = new TestReplica(
+        TestReplica node = new TestReplica(
                 1, Incarnation.first(4), SETTINGS.withBatchesUpTo(64, 1_000).withTimersMicros(100_000, 10_000, 20_000));
         Batch large = batch(IntStream.range(0, envelopes).mapToObj(i -> "e" + i).toArray(String[]::new));
-        scene.hear(0, propose(0, 1, large));
-        scene.hear(0, cast(0, WRITE, 0, 1, large));
-        scene.hear(2, cast(2, WRITE, 0, 1, large));
+        node.receive(0, propose(0, 1, large));
+        node.receive(0, voteMessage(0, WRITE, 0, 1, large));
+        node.receive(2, voteMessage(2, WRITE, 0, 1, large));
 
-        assertEquals(List.of(), said(scene.tickAt(scene.now + waits * WAIT_MICROS - 1)));
-        assertEquals(List.of("ACCEPT 0.1"), said(scene.tickAt(scene.now + 1)));
+        assertEquals(List.of(), sent(node.tickAt(node.now + waits * WAIT_MICROS - 1)));
+        assertEquals(List.of("ACCEPT 0.1"), sent(node.tickAt(node.now + 1)));
     }
 
     @Test
     void aBareQuorumWithAnInvalidSignatureLocksNothing() {
-        follower.hear(0, propose(0, 1, ONE));
+        follower.receive(0, propose(0, 1, ONE));
         votes(WRITE, 1, 0);
-        assertEquals(List.of(), said(follower.hear(2, unsigned(2, WRITE, ONE))));
-        assertEquals(List.of(), said(follower.tickAt(follower.now + WAIT_MICROS)));
-        assertEquals(List.of("ACCEPT 0.1"), said(votes(WRITE, 1, 3)));
+        assertEquals(List.of(), sent(follower.receive(2, unsigned(2, WRITE, ONE))));
+        assertEquals(List.of(), sent(follower.tickAt(follower.now + WAIT_MICROS)));
+        assertEquals(List.of("ACCEPT 0.1"), sent(votes(WRITE, 1, 3)));
     }
 
     @Test
     void oneLinkCannotVouchForOtherReplicas() {
-        follower.hear(0, propose(0, 1, ONE));
+        follower.receive(0, propose(0, 1, ONE));
         for (int replica : List.of(0, 2, 3)) {
-            assertEquals(List.of(), said(follower.hear(0, unsigned(replica, WRITE, ONE))));
+            assertEquals(List.of(), sent(follower.receive(0, unsigned(replica, WRITE, ONE))));
         }
         assertEquals(Optional.of(Refusal.INVALID_SIGNATURE), follower.replica.refusal());
     }
@@ -145,12 +145,12 @@ class ShortcutsTest {
     @Test
     void anUnverifiedVoteIsEvidenceOnlyIfItIsSigned() {
         votes(WRITE, 1, 2);
-        Evidence evidence = find(follower.hear(2, cast(2, WRITE, 0, 1, TWO)), Effect.Report.class)
+        Evidence evidence = find(follower.receive(2, voteMessage(2, WRITE, 0, 1, TWO)), Effect.Report.class)
                 .orElseThrow()
                 .evidence();
         assertTrue(evidence.accused() == 2 && evidence.isSigned(MEMBERSHIP));
-        follower.hear(3, unsigned(3, WRITE, ONE));
-        assertEquals(List.of(), follower.hear(3, cast(3, WRITE, 0, 1, TWO)));
+        follower.receive(3, unsigned(3, WRITE, ONE));
+        assertEquals(List.of(), follower.receive(3, voteMessage(3, WRITE, 0, 1, TWO)));
     }
 
     @Test
@@ -162,7 +162,7 @@ class ShortcutsTest {
         follower.submit("large");
         assertEquals(
                 List.of("WRITE 0.1"),
-                said(follower.hear(
+                sent(follower.receive(
                         0, MessageCodec.decode(MessageCodec.encode(sent)).orElseThrow())));
     }
 
@@ -172,25 +172,25 @@ class ShortcutsTest {
                 .orElseThrow()
                 .message();
         Message fetch =
-                find(follower.hear(0, sent), Effect.Send.class).orElseThrow().message();
-        assertEquals(List.of(), follower.hear(0, sent));
+                find(follower.receive(0, sent), Effect.Send.class).orElseThrow().message();
+        assertEquals(List.of(), follower.receive(0, sent));
         Message found =
-                find(leader.hear(1, fetch), Effect.Send.class).orElseThrow().message();
-        assertEquals(List.of("WRITE 0.1"), said(follower.hear(0, found)));
+                find(leader.receive(1, fetch), Effect.Send.class).orElseThrow().message();
+        assertEquals(List.of("WRITE 0.1"), sent(follower.receive(0, found)));
     }
 
     @Test
     void digestsDoNotSmuggleInAnOversizedBatch() {
         Batch oversized = batch("a".repeat(60), "b".repeat(60));
-        follower.hear(0, propose(0, 1, oversized).inlineUpTo(0));
-        assertEquals(List.of(), follower.hear(0, new Message.FoundBatch(1, oversized)));
+        follower.receive(0, propose(0, 1, oversized).inlineUpTo(0));
+        assertEquals(List.of(), follower.receive(0, new Message.FoundBatch(1, oversized)));
         assertEquals(Optional.of(Refusal.MALFORMED), follower.replica.refusal());
     }
 
     @Test
     void twoProposalsByDigestConvictTheLeader() {
-        follower.hear(0, propose(0, 1, ONE).inlineUpTo(0));
-        assertTrue(find(follower.hear(0, propose(0, 1, TWO).inlineUpTo(0)), Effect.Report.class)
+        follower.receive(0, propose(0, 1, ONE).inlineUpTo(0));
+        assertTrue(find(follower.receive(0, propose(0, 1, TWO).inlineUpTo(0)), Effect.Report.class)
                 .isPresent());
     }
 
@@ -202,6 +202,6 @@ class ShortcutsTest {
         assertEquals(List.of("a", "b", "d", "g"), triggers);
         leader.decides(4, batch("e", "f", "g"));
         leader.decides(3, batch("c", "d"));
-        assertEquals(List.of("PROPOSE 0.5", "WRITE 0.5"), said(leader.decides(2, batch("b"))));
+        assertEquals(List.of("PROPOSE 0.5", "WRITE 0.5"), sent(leader.decides(2, batch("b"))));
     }
 }

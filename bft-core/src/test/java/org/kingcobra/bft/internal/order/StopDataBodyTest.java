@@ -21,7 +21,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 
-/** With a window of two, a checkpoint each four sequences and a log of ten. */
+/** The settings are W = 2, K = 4 and L = 10. */
 class StopDataBodyTest {
     private static final Optional<Certificate> NONE = Optional.empty();
     private static final Optional<Certificate> AT_FOUR = Optional.of(TestReplica.checkpoint(4, ONE.digest()));
@@ -41,14 +41,14 @@ class StopDataBodyTest {
     }
 
     @Test
-    void executedIsWhatTheLastDecisionsOrTheCheckpointProve() {
-        assertEquals(0, TestReplica.knowsNothing().executedSequence());
+    void theExecutedSequenceIsProvedByTheLastDecisionsOrTheCheckpoint() {
+        assertEquals(0, TestReplica.emptyStopData().executedSequence());
         assertEquals(4, new StopDataBody(AT_FOUR, List.of(), List.of()).executedSequence());
         assertEquals(6, new StopDataBody(AT_FOUR, List.of(decided(5), decided(6)), List.of()).executedSequence());
     }
 
     @Test
-    void decisionsOfTheLastWindowFollowOnEachOther() {
+    void decisionsOfTheLastWindowAreConsecutive() {
         assertTrue(isValid(NONE, List.of(), List.of()));
         assertTrue(isValid(NONE, List.of(decided(1)), List.of()));
         assertTrue(isValid(NONE, List.of(decided(1), decided(2)), List.of()));
@@ -61,9 +61,11 @@ class StopDataBodyTest {
         assertFalse(isValid(AT_FOUR, List.of(decided(4), decided(5)), List.of()), "below the checkpoint");
     }
 
-    /** What others have executed since is not verified, and a correct leader passes it on to all. */
+    /**
+     * Certificates for sequences that others have executed are not verified, and a correct leader relays them to all.
+     */
     @Test
-    void whatNobodyVerifiesHasNoMoreSignersThanThereAreReplicas() {
+    void anUnverifiedCertificateHasNoMoreSignersThanThereAreReplicas() {
         Certificate made = locked(1);
         TreeMap<Integer, ByteString> signatures = new TreeMap<>(made.signatures());
         signatures.put(4, ByteString.EMPTY);
@@ -86,7 +88,7 @@ class StopDataBodyTest {
     }
 
     @Test
-    void executedIsProvedByDecisionsAlone() {
+    void onlyDecisionsProveExecution() {
         assertFalse(isValid(NONE, List.of(locked(1)), List.of()));
         assertFalse(isValid(Optional.of(decided(4)), List.of(), List.of()));
         assertFalse(
@@ -98,7 +100,7 @@ class StopDataBodyTest {
     }
 
     @Test
-    void whatLiesBeyondAscendsAndIsCertified() {
+    void undecidedSequencesAscendAndAreCertified() {
         assertTrue(isValid(AT_FOUR, List.of(decided(5)), List.of(locked(6), decided(8))));
         assertFalse(isValid(AT_FOUR, List.of(decided(5)), List.of(locked(5))), "executed already");
         assertFalse(isValid(AT_FOUR, List.of(), List.of(locked(6), locked(6))), "twice");
@@ -113,7 +115,7 @@ class StopDataBodyTest {
     }
 
     @Test
-    void whatIsKnownOfSequencesThatSomebodyHasExecutedNeedsNoProof() {
+    void certificatesForSequencesThatAnotherReplicaExecutedAreNotVerified() {
         Certificate unproven = certificate(SignedKind.WRITE, new Slot(0, 0, 5), ONE.digest(), 0, 1);
         StopDataBody body = new StopDataBody(AT_FOUR, List.of(), List.of(unproven, locked(6)));
         assertTrue(body.provesPast(MEMBERSHIP, SETTINGS.window(), SETTINGS.logLength(), known -> false));
@@ -122,7 +124,7 @@ class StopDataBodyTest {
     }
 
     @Test
-    void nobodyHasVotedFurtherThanTwoLogs() {
+    void aCertificateBeyondTwoLogLengthsIsRefused() {
         assertTrue(isValid(NONE, List.of(), List.of(locked(20))));
         assertFalse(isValid(NONE, List.of(), List.of(locked(21))));
         assertTrue(isValid(AT_FOUR, List.of(), List.of(locked(24))));
@@ -152,7 +154,7 @@ class StopDataBodyTest {
     }
 
     @Test
-    void theFirstOfTwoEqualLocksIsChosenWhicheverOrder() {
+    void theFirstOfTwoEqualLocksIsChosenInEitherOrder() {
         Certificate low = locked(1);
         Certificate high = certificate(SignedKind.WRITE, 1, 1, TWO);
         StopDataBody first = new StopDataBody(NONE, List.of(), List.of(low));

@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** Four replicas' keys, and one of the replicas, which is told by hand what the others say. */
+/** One replica of four, with the keys of all. The test supplies the messages of the others. */
 final class TestReplica {
     /** A thousandth of the leader timeout, as in production. */
     private static final long LAST_VOTE_WAIT_MICROS = 1;
@@ -104,7 +104,7 @@ final class TestReplica {
         return new Message.Propose(vote(leader, SignedKind.PROPOSE, regency, sequence, batch), batch);
     }
 
-    static Message.VoteMessage cast(int from, SignedKind kind, long regency, long sequence, Batch batch) {
+    static Message.VoteMessage voteMessage(int from, SignedKind kind, long regency, long sequence, Batch batch) {
         return new Message.VoteMessage(vote(from, kind, regency, sequence, batch));
     }
 
@@ -122,7 +122,7 @@ final class TestReplica {
         return new Message.Sync(vote(leader, SignedKind.SYNC, slot, Message.Sync.digest(proofs)), proofs);
     }
 
-    static StopDataBody knowsNothing() {
+    static StopDataBody emptyStopData() {
         return new StopDataBody(Optional.empty(), List.of(), List.of());
     }
 
@@ -130,30 +130,33 @@ final class TestReplica {
         return new Message.Status(0, regency, synced, stopped, executed, stable);
     }
 
-    /** And nothing else for now. */
-    List<Effect> happens(Event event) {
-        return happens(replica, event, now);
+    /** Handles the event, followed by an empty inbox. */
+    List<Effect> handle(Event event) {
+        return handle(replica, event, now);
     }
 
-    static List<Effect> happens(OrderingReplica replica, Event event, long nowMicros) {
+    static List<Effect> handle(OrderingReplica replica, Event event, long nowMicros) {
         List<Effect> effects = new ArrayList<>(replica.step(event, nowMicros));
         effects.addAll(replica.step(new Event.Settled(), nowMicros));
         return effects;
     }
 
-    /** A client brings an envelope, and nothing else happens for now. */
+    /** Submits a client's envelope, followed by an empty inbox. */
     List<Effect> submit(String envelope) {
         replica.submit(ByteString.copyFromUtf8(envelope), now);
         return replica.step(new Event.Settled(), now);
     }
 
-    List<Effect> hear(int from, Message message) {
-        return happens(new Event.Received(from, message));
+    List<Effect> receive(int from, Message message) {
+        return handle(new Event.Received(from, message));
     }
 
-    /** Hears the vote that makes a bare quorum. The last vote stays away, so the replica verifies them after its wait. */
-    List<Effect> hearAndWait(int from, Message vote) {
-        List<Effect> effects = new ArrayList<>(hear(from, vote));
+    /**
+     * Receives the vote that makes a bare quorum. The last vote never comes, so the replica verifies the votes after
+     * its wait.
+     */
+    List<Effect> receiveAndWait(int from, Message vote) {
+        List<Effect> effects = new ArrayList<>(receive(from, vote));
         effects.addAll(tickAt(now + LAST_VOTE_WAIT_MICROS));
         return effects;
     }
@@ -162,8 +165,8 @@ final class TestReplica {
     List<Effect> peersSuspect(int first, int second) {
         Message suspect = new Message.Suspect(
                 replica.regency().membership(), replica.regency().regency());
-        List<Effect> effects = new ArrayList<>(hear(first, suspect));
-        effects.addAll(hear(second, suspect));
+        List<Effect> effects = new ArrayList<>(receive(first, suspect));
+        effects.addAll(receive(second, suspect));
         return effects;
     }
 
@@ -173,9 +176,9 @@ final class TestReplica {
         while (now < micros) {
             List<Effect> next = tickAt(Math.min(micros, Math.max(now + 1, replica.nextWakeMicros())));
             effects.addAll(next);
-            if (said(next).toString().contains("Ping")) {
+            if (sent(next).toString().contains("Ping")) {
                 effects.addAll(
-                        hear(replica.membership().leader(replica.regency().regency()), new Message.Pong()));
+                        receive(replica.membership().leader(replica.regency().regency()), new Message.Pong()));
             }
         }
         return effects;
@@ -183,26 +186,26 @@ final class TestReplica {
 
     List<Effect> tickAt(long micros) {
         now = micros;
-        return happens(new Event.Tick());
+        return handle(new Event.Tick());
     }
 
-    /** Everybody proposes, votes and executes one sequence in regency 0. */
+    /** Receives the decision of one sequence in regency 0. */
     List<Effect> decides(long sequence, Batch batch) {
-        return hear(0, new Message.Decided(certificate(SignedKind.ACCEPT, 0, sequence, batch), batch));
+        return receive(0, new Message.Decided(certificate(SignedKind.ACCEPT, 0, sequence, batch), batch));
     }
 
     List<Effect> executes(long sequence) {
-        return happens(new Event.Executed(sequence, Optional.empty(), List.of()));
+        return handle(new Event.Executed(sequence, Optional.empty(), List.of()));
     }
 
     List<Effect> executes(long sequence, Digest state) {
         List<Effect> effects = new ArrayList<>(executes(sequence));
-        effects.addAll(happens(new Event.Reached(sequence, state)));
+        effects.addAll(handle(new Event.Reached(sequence, state)));
         return effects;
     }
 
-    /** It decides and executes so many sequences. */
-    void goesTo(long last, Digest state) {
+    /** Decides and executes all sequences up to the given one. */
+    void executesUpTo(long last, Digest state) {
         for (long sequence = replica.executed() + 1; sequence <= last; sequence++) {
             decides(sequence, batch("of " + sequence));
             if (sequence % SETTINGS.checkpointInterval() == 0) {
@@ -213,17 +216,20 @@ final class TestReplica {
         }
     }
 
-    /** What is said, and to whom: "ACCEPT 0.2" for one of regency 0 and sequence 2, ">3" to one replica alone. */
-    static List<String> said(List<Effect> effects) {
-        List<String> said = new ArrayList<>();
+    /**
+     * The sent messages as text. "ACCEPT 0.2" is of regency 0 and sequence 2, and ">3" marks a message to replica 3
+     * alone.
+     */
+    static List<String> sent(List<Effect> effects) {
+        List<String> sent = new ArrayList<>();
         for (Effect effect : effects) {
             if (effect instanceof Effect.Broadcast all) {
-                said.add(words(all.message()));
+                sent.add(words(all.message()));
             } else if (effect instanceof Effect.Send one) {
-                said.add(words(one.message()) + " >" + one.to());
+                sent.add(words(one.message()) + " >" + one.to());
             }
         }
-        return said;
+        return sent;
     }
 
     private static String words(Message message) {
@@ -252,7 +258,7 @@ final class TestReplica {
         return effects.stream().filter(kind::isInstance).count();
     }
 
-    /** Finds everything valid but what says that it is not. */
+    /** Accepts every envelope, unless its text marks it as invalid, forged, refused or spent. */
     static class Trust implements Validation {
         @Override
         public Verdict judge(Batch batch, long sequence) {

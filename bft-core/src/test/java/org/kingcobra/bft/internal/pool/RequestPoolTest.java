@@ -110,7 +110,7 @@ class RequestPoolTest {
     }
 
     @Test
-    void theLongestQueueMakesRoomWithItsNewestEnvelope() {
+    void theLongestQueueDropsItsNewestEnvelope() {
         RequestPool pool = new RequestPool(4, 64, 1_024);
         assertEquals(List.of("a 5"), add(pool, "a 1", "a 2", "a 3", "a 4", "a 5"));
         assertEquals(List.of("a 4", "a 3", "b 3"), add(pool, "b 1", "b 2", "b 3"));
@@ -118,7 +118,7 @@ class RequestPoolTest {
     }
 
     @Test
-    void aLargeEnvelopeTakesTheRoomOfManySmallOnes() {
+    void aLargeEnvelopeTakesTheCapacityOfManySmallOnes() {
         RequestPool pool = new RequestPool(4, 64, 1_024);
         String large = "b " + "x".repeat(2 * RequestPool.ENVELOPE_BYTES);
         assertEquals(List.of(), add(pool, "a 1", large));
@@ -301,7 +301,7 @@ class RequestPoolTest {
     }
 
     @Test
-    void anEnvelopeWithoutRoomKeepsItsTurnAlthoughALargeOneFollowsIt() {
+    void anEnvelopeThatDidNotFitKeepsItsTurnAlthoughALargeOneFollowsIt() {
         RequestPool pool = new RequestPool(64, 1, 1 << 20);
         add(pool, "a 1", "a " + "x".repeat(100_000), "b 1");
         Request first = pool.take(1).get(0);

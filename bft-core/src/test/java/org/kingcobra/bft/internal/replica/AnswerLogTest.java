@@ -15,16 +15,16 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
 
 class AnswerLogTest {
-    private final Bench bench = new Bench(4);
-    private final Bench.Seat changed = bench.replicaId(3);
+    private final InMemoryGroup group = new InMemoryGroup(4);
+    private final InMemoryGroup.Node changed = group.replica(3);
 
     AnswerLogTest() {
-        IntStream.range(0, 4).forEach(replicaId -> bench.replicaId(replicaId).start(Durability.DURABLE));
+        IntStream.range(0, 4).forEach(replicaId -> group.replica(replicaId).start(Durability.DURABLE));
     }
 
     @Test
     void aReplayThatDiffersAnswersNothing() {
-        bench.ask(3);
+        group.ask(3);
         changed.crash(100);
         changed.executed.clear();
         changed.miscounts = true;
@@ -46,13 +46,13 @@ class AnswerLogTest {
     @Test
     void aReplicaThatDivergedAndWasRepairedStartsAgain() {
         changed.miscounts = true;
-        bench.ask(2);
+        group.ask(2);
         changed.miscounts = false;
-        bench.ask(5);
-        bench.pass(2_000_000);
+        group.ask(5);
+        group.pass(2_000_000);
         assertEquals(List.of(4L), changed.diverged);
         changed.crash(100);
         changed.start(Durability.DURABLE);
-        assertEquals(bench.replicaId(0).chainHead(), changed.chainHead());
+        assertEquals(group.replica(0).chainHead(), changed.chainHead());
     }
 }

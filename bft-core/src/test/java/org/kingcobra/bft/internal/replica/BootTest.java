@@ -29,18 +29,18 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
 
-/** Every way of starting: a group of one, which is its own quorum, and what is made of its disk. */
+/** Every kind of start, in a group of one replica with intact, damaged and lost files. */
 class BootTest {
     private static final String SNAPSHOT = "snapshot-";
     private static final String SEGMENT = "log-";
 
-    private final Bench bench = new Bench(1);
-    private final Bench.Seat replicaId = bench.replicaId(0);
+    private final InMemoryGroup group = new InMemoryGroup(1);
+    private final InMemoryGroup.Node replica = group.replica(0);
 
     private void run(int operations) {
-        replicaId.start(Durability.DURABLE);
-        bench.ask(operations);
-        bench.pass(100_000);
+        replica.start(Durability.DURABLE);
+        group.ask(operations);
+        group.pass(100_000);
     }
 
     private Boot startAgain() {
@@ -48,11 +48,11 @@ class BootTest {
     }
 
     private Boot startAgain(Durability durability) {
-        return replicaId.read(durability).orElseThrow();
+        return replica.read(durability).orElseThrow();
     }
 
     private List<String> files(String word) {
-        return replicaId.disk.files().stream()
+        return replica.disk.files().stream()
                 .filter(file -> file.startsWith(word))
                 .toList();
     }
@@ -62,11 +62,11 @@ class BootTest {
     }
 
     private void rot(String file) {
-        replicaId.disk.flipBit(file, replicaId.disk.read(file).size() / 2);
+        replica.disk.flipBit(file, replica.disk.read(file).size() / 2);
     }
 
     private void assertAmnesiac(Boot start) {
-        assertEquals(replicaId.nonce(), start.incarnation().nonce());
+        assertEquals(replica.nonce(), start.incarnation().nonce());
         assertEquals(0, start.host().sequence());
         assertEquals(List.of(), start.incarnation().records());
         assertEquals(Optional.empty(), start.snapshot());
@@ -80,13 +80,13 @@ class BootTest {
         assertEquals(0, start.host().sequence());
     }
 
-    /** Its set-up is on disk, so no message has left, and what was never synced of a log says nothing. */
+    /** The first start is not complete on disk, so no message has left. The unsynced part of the log is irrelevant. */
     @Test
-    void aReplicaThatLosesItsPowerAgainAndAgainInItsFirstStartIsInItsFirstIncarnationStill() {
+    void repeatedPowerLossDuringTheFirstStartKeepsTheFirstIncarnation() {
         for (int percent = 0; percent <= 100; percent += 10) {
             startAgain();
             startAgain();
-            replicaId.disk.crash(percent);
+            replica.disk.crash(percent);
             assertEquals(Digest.ZERO, startAgain().incarnation().nonce(), percent + " % of each file is there");
         }
     }
@@ -97,78 +97,78 @@ class BootTest {
     }
 
     @Test
-    void aReplicaGoesOnWhereItWasWhateverWasNotSynced() {
+    void aReplicaResumesAfterLosingAnyUnsyncedBytes() {
         run(11);
-        Digest head = replicaId.chainHead();
+        Digest head = replica.chainHead();
         for (int percent = 0; percent <= 100; percent += 25) {
-            replicaId.crash(percent);
+            replica.crash(percent);
             Boot start = startAgain();
             assertEquals(Digest.ZERO, start.incarnation().nonce());
             assertEquals(8, start.host().sequence(), "the newest checkpoint");
             assertTrue(start.snapshot().isPresent());
-            replicaId.start(Durability.DURABLE);
-            bench.pass(100_000);
-            assertEquals(head, replicaId.chainHead());
+            replica.start(Durability.DURABLE);
+            group.pass(100_000);
+            assertEquals(head, replica.chainHead());
         }
     }
 
     @Test
-    void aReplicaThatLedBeforeLeadsInTheNextRegencyAndAnswersGoOn() {
+    void aRestartedLeaderLeadsTheNextRegencyAndKeepsAnswering() {
         run(5);
         for (int restart = 1; restart < 4; restart++) {
-            replicaId.crash(0);
+            replica.crash(0);
             run(3);
-            assertEquals(5 + 3 * restart, replicaId.sequence());
+            assertEquals(5 + 3 * restart, replica.sequence());
         }
     }
 
     @Test
-    void whereTheNewestSnapshotIsLostTheOneThatTheLogWasCutForWillDo() {
+    void theSnapshotThatTheLogWasCutForReplacesALostNewerOne() {
         run(19);
-        Digest head = replicaId.chainHead();
+        Digest head = replica.chainHead();
         rot(newest(SNAPSHOT));
         Boot start = startAgain();
         assertEquals(12, start.host().sequence());
         assertEquals(Digest.ZERO, start.incarnation().nonce());
-        replicaId.start(Durability.DURABLE);
-        bench.pass(100_000);
-        assertEquals(head, replicaId.chainHead());
+        replica.start(Durability.DURABLE);
+        group.pass(100_000);
+        assertEquals(head, replica.chainHead());
     }
 
     /** The log is cut for the second checkpoint as soon as the third is written, not only when that is on disk. */
     @Test
-    void whoHasOnlyAStateOlderThanItsLogHasForgottenVotes() {
+    void aSnapshotOlderThanTheLogsCutMeansAmnesia() {
         run(4);
-        ByteString first = replicaId.disk.read(newest(SNAPSHOT));
+        ByteString first = replica.disk.read(newest(SNAPSHOT));
         String firstFile = newest(SNAPSHOT);
-        bench.ask(15);
+        group.ask(15);
         files(SNAPSHOT).forEach(this::rot);
-        if (!replicaId.disk.files().contains(firstFile)) {
-            replicaId.disk.append(firstFile, first);
+        if (!replica.disk.files().contains(firstFile)) {
+            replica.disk.append(firstFile, first);
         }
         assertAmnesiac(startAgain());
     }
 
     @Test
-    void withoutAnySnapshotALogThatWasCutIsWorthNothing() {
+    void aCutLogWithoutASnapshotMeansAmnesia() {
         run(19);
-        files(SNAPSHOT).forEach(replicaId.disk::delete);
+        files(SNAPSHOT).forEach(replica.disk::delete);
         assertAmnesiac(startAgain());
     }
 
     @Test
-    void withoutAnySnapshotALogThatWasNeverCutIsWorthAll() {
+    void anUncutLogNeedsNoSnapshot() {
         run(7);
-        Digest head = replicaId.chainHead();
-        files(SNAPSHOT).forEach(replicaId.disk::delete);
+        Digest head = replica.chainHead();
+        files(SNAPSHOT).forEach(replica.disk::delete);
         assertEquals(0, startAgain().host().sequence());
-        replicaId.start(Durability.DURABLE);
-        bench.pass(100_000);
-        assertEquals(head, replicaId.chainHead());
+        replica.start(Durability.DURABLE);
+        group.pass(100_000);
+        assertEquals(head, replica.chainHead());
     }
 
     @Test
-    void aLogThatIsDamagedIsWorthNothing() {
+    void aDamagedLogMeansAmnesia() {
         run(7);
         rot(newest(SEGMENT));
         assertAmnesiac(startAgain());
@@ -177,58 +177,61 @@ class BootTest {
     @Test
     void aLostDirectoryIsAmnesia() {
         run(7);
-        replicaId.disk.files().forEach(replicaId.disk::delete);
+        replica.disk.files().forEach(replica.disk::delete);
         assertAmnesiac(startAgain());
     }
 
     @Test
-    void whoDidNotWaitForItsDiskHasForgottenVotesInWhateverModeItStarts() {
+    void aCrashInAsyncModeMeansAmnesiaInAnyLaterMode() {
         for (Durability before : List.of(Durability.ASYNC, Durability.MEMORY)) {
             for (Durability after : Durability.values()) {
-                replicaId.disk.files().forEach(replicaId.disk::delete);
-                FirstBoot.init(replicaId.disk);
-                replicaId.start(before);
-                bench.pass(100_000);
-                replicaId.crash(100);
+                replica.disk.files().forEach(replica.disk::delete);
+                FirstBoot.init(replica.disk);
+                replica.start(before);
+                group.pass(100_000);
+                replica.crash(100);
                 assertAmnesiac(startAgain(after));
             }
         }
     }
 
     @Test
-    void aLaterIncarnationIsGoneOnWithAsWell() {
+    void aLaterIncarnationIsResumedToo() {
         run(3);
-        replicaId.disk.files().forEach(replicaId.disk::delete);
-        replicaId.start(Durability.DURABLE);
-        Digest nonce = replicaId.nonce();
-        assertTrue(replicaId.node().isLaterIncarnation());
-        assertFalse(replicaId.node().takesPart());
-        bench.pass(100_000);
-        replicaId.crash(0);
+        replica.disk.files().forEach(replica.disk::delete);
+        replica.start(Durability.DURABLE);
+        Digest nonce = replica.nonce();
+        assertTrue(replica.node().isLaterIncarnation());
+        assertFalse(replica.node().takesPart());
+        group.pass(100_000);
+        replica.crash(0);
         assertEquals(nonce, startAgain().incarnation().nonce());
         assertEquals(nonce, startAgain().incarnation().nonce());
     }
 
     @Test
-    void aFullDiskRefusesTheFirstStartAndThatOfAnAmnesiacUntilThereIsRoom() {
-        replicaId.disk.hasRoomFor(10);
-        assertEquals(Optional.empty(), replicaId.read(Durability.DURABLE));
-        replicaId.disk.hasRoomFor(Long.MAX_VALUE);
+    void aFullDiskDelaysAFirstStartAndAnAmnesiacStart() {
+        replica.disk.hasRoomFor(10);
+        assertEquals(Optional.empty(), replica.read(Durability.DURABLE));
+        replica.disk.hasRoomFor(Long.MAX_VALUE);
         run(3);
-        files(SEGMENT).forEach(replicaId.disk::delete);
-        replicaId.disk.hasRoomFor(10);
-        assertEquals(Optional.empty(), replicaId.read(Durability.DURABLE));
-        assertEquals(Optional.empty(), replicaId.read(Durability.ASYNC));
-        assertTrue(replicaId.read(Durability.MEMORY).isPresent(), "nothing is written");
-        replicaId.disk.hasRoomFor(Long.MAX_VALUE);
+        files(SEGMENT).forEach(replica.disk::delete);
+        replica.disk.hasRoomFor(10);
+        assertEquals(Optional.empty(), replica.read(Durability.DURABLE));
+        assertEquals(Optional.empty(), replica.read(Durability.ASYNC));
+        assertTrue(replica.read(Durability.MEMORY).isPresent(), "nothing is written");
+        replica.disk.hasRoomFor(Long.MAX_VALUE);
         assertAmnesiac(startAgain());
     }
 
-    /** Who was given a state that its disk has lost since: its first votes are far from the beginning, and all there. */
+    /**
+     * The replica fetched a state that its disk has since lost. Its first votes are at late sequences, and none is
+     * missing.
+     */
     @Test
-    void aLogWhoseFirstVoteIsLateIsWhole() {
-        Vote write =
-                bench.membership().sign(0, bench.replica(0), SignedKind.WRITE, new Slot(0, 0, 7), Batch.EMPTY.digest());
+    void aLogThatBeginsAtALateSequenceIsComplete() {
+        Vote write = group.membership()
+                .sign(0, group.identity(0), SignedKind.WRITE, new Slot(0, 0, 7), Batch.EMPTY.digest());
         LogRecord late = new LogRecord.Wrote(write, Batch.EMPTY);
         begun().append(late);
         Boot start = startAgain();
@@ -237,21 +240,21 @@ class BootTest {
     }
 
     private ReplicaLog begun() {
-        replicaId.disk.delete("first-boot");
-        ReplicaLog log = ReplicaLog.open(replicaId.disk, replicaId.log()).log();
+        replica.disk.delete("first-boot");
+        ReplicaLog log = ReplicaLog.open(replica.disk, replica.log()).log();
         assertEquals(Storage.Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
         return log;
     }
 
     private Certificate signed(long sequence, Digest state) {
         return Certificate.of(List.of(
-                bench.membership().sign(0, bench.replica(0), SignedKind.CHECKPOINT, new Slot(0, 0, sequence), state)));
+                group.membership().sign(0, group.identity(0), SignedKind.CHECKPOINT, new Slot(0, 0, sequence), state)));
     }
 
     @Test
-    void aStateThatNobodySignedOrCanReadIsNone() {
+    void anUnsignedOrUnreadableSnapshotIsNotUsed() {
         run(4);
-        Recovered.Snapshot genuine = ReplicaLog.open(replicaId.disk, replicaId.log())
+        Recovered.Snapshot genuine = ReplicaLog.open(replica.disk, replica.log())
                 .recovered()
                 .snapshot()
                 .orElseThrow();
@@ -266,14 +269,14 @@ class BootTest {
                         signed(4, digest), new StateImage(ByteString.copyFromUtf8("no state"), List.of())),
                 new Recovered.Snapshot(signed(4, digest), new StateImage(ByteString.EMPTY, List.of())));
         for (Recovered.Snapshot snapshot : false1) {
-            replicaId.disk.files().forEach(replicaId.disk::delete);
+            replica.disk.files().forEach(replica.disk::delete);
             begun().checkpoint(snapshot);
             Boot start = startAgain();
             assertEquals(0, start.host().sequence());
             assertEquals(Optional.empty(), start.snapshot());
             assertEquals(Digest.ZERO, start.incarnation().nonce(), "its log was not cut for it");
         }
-        replicaId.disk.files().forEach(replicaId.disk::delete);
+        replica.disk.files().forEach(replica.disk::delete);
         begun().checkpoint(genuine);
         assertEquals(4, startAgain().host().sequence());
     }
@@ -282,27 +285,27 @@ class BootTest {
     void aDamagedLogIsSetAsideWholeUntilACheckpointCoversIt() {
         run(11);
         rot(newest(SEGMENT));
-        Map<String, ByteString> before = Maps.toMap(replicaId.disk.files(), replicaId.disk::read);
+        Map<String, ByteString> before = Maps.toMap(replica.disk.files(), replica.disk::read);
 
         Boot start = startAgain();
 
         assertAmnesiac(start);
-        assertEquals(List.of(before), Lists.transform(replicaId.disk.setAside, TestStorage.SetAside::files));
-        assertEquals(11, replicaId.disk.setAside.get(0).lastSequence());
+        assertEquals(List.of(before), Lists.transform(replica.disk.setAside, TestStorage.SetAside::files));
+        assertEquals(11, replica.disk.setAside.get(0).lastSequence());
         assertTrue(start.repairs().get(0).contains("set-aside"), start.repairs()::toString);
     }
 
     @Test
     void theFilesOfAnotherOwnerAreSetAsideForGood() {
         run(11);
-        Set<String> before = replicaId.disk.files();
+        Set<String> before = replica.disk.files();
         ReplicaLog.LogSettings other = new ReplicaLog.LogSettings(ByteString.copyFromUtf8("another"), 7, 1 << 20);
 
-        assertAmnesiac(Boot.from(replicaId.disk, other, Durability.DURABLE, replicaId.parts(), replicaId.nonce())
+        assertAmnesiac(Boot.from(replica.disk, other, Durability.DURABLE, replica.config(), replica.nonce())
                 .orElseThrow());
 
-        assertEquals(before, replicaId.disk.setAside.get(0).files().keySet());
-        assertEquals(Long.MAX_VALUE, replicaId.disk.setAside.get(0).lastSequence());
+        assertEquals(before, replica.disk.setAside.get(0).files().keySet());
+        assertEquals(Long.MAX_VALUE, replica.disk.setAside.get(0).lastSequence());
     }
 
     @Test
@@ -316,14 +319,14 @@ class BootTest {
                 startAgain().repairs().stream()
                         .filter(repair -> repair.contains(damaged))
                         .count());
-        assertEquals(List.of(), replicaId.disk.setAside);
+        assertEquals(List.of(), replica.disk.setAside);
     }
 
     @Test
     void aFirstBootTokenBesideALostLogDoesNotSurviveTheAmnesia() {
         run(3);
-        files(SEGMENT).forEach(replicaId.disk::delete);
-        FirstBoot.init(replicaId.disk);
+        files(SEGMENT).forEach(replica.disk::delete);
+        FirstBoot.init(replica.disk);
 
         assertAmnesiac(startAgain());
         assertNotEquals(Digest.ZERO, startAgain().incarnation().nonce());

@@ -12,34 +12,34 @@ import org.kingcobra.bft.Durability;
 class DeferredCheckpointsTest {
     private static final long SECOND_MICROS = 1_000_000;
 
-    private final Bench bench = new Bench(4, Bench.SETTINGS.withDeferralBytesMax(100 << 10));
-    private final Bench.Seat fourth = bench.replicaId(3);
+    private final InMemoryGroup group = new InMemoryGroup(4, InMemoryGroup.SETTINGS.withDeferralBytesMax(100 << 10));
+    private final InMemoryGroup.Node fourth = group.replica(3);
 
     @BeforeEach
     void startAll() {
         for (int number = 0; number < 4; number++) {
-            bench.replicaId(number).start(Durability.DURABLE);
+            group.replica(number).start(Durability.DURABLE);
         }
     }
 
     private void assertLevel(long sequence, long stable) {
         for (int number = 0; number < 4; number++) {
-            Bench.Seat replicaId = bench.replicaId(number);
-            assertEquals(sequence, replicaId.sequence(), replicaId.node()::toString);
-            assertEquals(stable, replicaId.node().order().orElseThrow().stableSequence(), replicaId.node()::toString);
-            assertEquals(bench.replicaId(0).chainHead(), replicaId.chainHead());
+            InMemoryGroup.Node replica = group.replica(number);
+            assertEquals(sequence, replica.sequence(), replica.node()::toString);
+            assertEquals(stable, replica.node().order().orElseThrow().stableSequence(), replica.node()::toString);
+            assertEquals(group.replica(0).chainHead(), replica.chainHead());
         }
     }
 
     @Test
     void aGroupThatLosesPowerReplaysALongLogAndKeepsItsSchedule() {
-        bench.ask(80);
+        group.ask(80);
         for (int number = 0; number < 4; number++) {
-            bench.replicaId(number).crash(0);
+            group.replica(number).crash(0);
         }
         startAll();
-        bench.pass(3 * SECOND_MICROS);
-        bench.ask(21);
+        group.pass(3 * SECOND_MICROS);
+        group.ask(21);
 
         assertLevel(101, 100);
         assertEquals(List.of(4L, 52L, 100L), fourth.stable);
@@ -50,10 +50,10 @@ class DeferredCheckpointsTest {
     @Test
     void aReplicaThatFetchesAStateAdoptsItsSchedule() {
         fourth.isCutOff = true;
-        bench.ask(70);
+        group.ask(70);
         fourth.isCutOff = false;
-        bench.pass(SECOND_MICROS);
-        bench.ask(31);
+        group.pass(SECOND_MICROS);
+        group.ask(31);
 
         assertLevel(101, 100);
         assertEquals(List.of(52L), fourth.restored);
@@ -63,25 +63,25 @@ class DeferredCheckpointsTest {
     /** An answer ends with the peer's log, so the peer has to ask again without its status timer. */
     @Test
     void aLaggingReplicaFetchesSeveralLogLengthsWithoutWaitingBetweenThem() {
-        bench.ask(5);
+        group.ask(5);
         fourth.isCutOff = true;
-        bench.ask(45);
+        group.ask(45);
         fourth.isCutOff = false;
-        fourth.node().linked(0, bench.nowMicros());
-        bench.replicaId(0).node().linked(3, bench.nowMicros());
-        bench.settle();
+        fourth.node().linked(0, group.nowMicros());
+        group.replica(0).node().linked(3, group.nowMicros());
+        group.settle();
 
         assertLevel(50, 4);
     }
 
     @Test
     void aDivergedReplicaIsRepairedAtTheNextCheckpoint() {
-        bench.ask(5);
+        group.ask(5);
         fourth.miscounts = true;
-        bench.ask(1);
+        group.ask(1);
         fourth.miscounts = false;
-        bench.ask(47);
-        bench.pass(SECOND_MICROS);
+        group.ask(47);
+        group.pass(SECOND_MICROS);
 
         assertEquals(List.of(52L), fourth.diverged);
         assertLevel(53, 52);

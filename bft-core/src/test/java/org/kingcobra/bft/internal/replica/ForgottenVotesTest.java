@@ -15,28 +15,28 @@ import org.kingcobra.bft.model.Digest;
 
 /** A replica on an old copy of its folder is shown a decision that holds its own ACCEPT. */
 class ForgottenVotesTest {
-    private final Bench bench = new Bench(4);
+    private final InMemoryGroup group = new InMemoryGroup(4);
 
     /** The first replicas run and order one batch, as far as they get. Then replica 1 starts again. */
     private ReplicaNode restartedAfterOneBatch(int running) {
         IntStream.range(0, running)
-                .forEach(replicaId -> bench.replicaId(replicaId).start(Durability.DURABLE));
-        bench.ask(1);
-        bench.replicaId(1).crash(100);
-        bench.replicaId(1).start(Durability.DURABLE);
-        return bench.replicaId(1).node();
+                .forEach(replicaId -> group.replica(replicaId).start(Durability.DURABLE));
+        group.ask(1);
+        group.replica(1).crash(100);
+        group.replica(1).start(Durability.DURABLE);
+        return group.replica(1).node();
     }
 
     private Certificate decision(long sequence, Integer... signers) {
-        Digest batch = bench.replicaId(1).said.stream()
+        Digest batch = group.replica(1).sent.stream()
                 .filter(Message.VoteMessage.class::isInstance)
                 .map(message -> ((Message.VoteMessage) message).vote().digest())
                 .findFirst()
                 .orElseThrow();
-        Membership keys = bench.membership();
+        Membership keys = group.membership();
         return Certificate.of(Stream.of(signers)
                 .map(replicaId -> keys.sign(
-                        replicaId, bench.replica(replicaId), SignedKind.ACCEPT, keys.slot(0, sequence), batch))
+                        replicaId, group.identity(replicaId), SignedKind.ACCEPT, keys.slot(0, sequence), batch))
                 .toList());
     }
 

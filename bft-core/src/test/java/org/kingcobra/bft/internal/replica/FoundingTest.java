@@ -84,7 +84,7 @@ class FoundingTest {
             IntStream.of(ids).forEach(peer -> founding.token(peer, token(peer), nowMicros));
         }
 
-        /** Delivers so many messages at most, and lets time pass when none is left. */
+        /** Delivers at most this number of messages, and advances the clock when none is left. */
         Start run(int steps) {
             for (int step = 0;
                     step < steps
@@ -135,7 +135,7 @@ class FoundingTest {
     }
 
     @Test
-    void theReplicasAgreeWheneverAllOfThemRestart() {
+    void theReplicasAgreeAfterAllRestartAtAnyPoint() {
         for (int steps = 1; steps < 40; steps += 4) {
             Start start = new Start("first", 0, 1, 2).run(steps);
             start.network.clear();

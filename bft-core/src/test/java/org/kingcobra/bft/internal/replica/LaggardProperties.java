@@ -13,37 +13,40 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.constraints.IntRange;
 import org.kingcobra.bft.Durability;
 
-/** A replica that was cut off, in a group that never rests: a state takes several checkpoints' time, what changes meanwhile does not. */
+/**
+ * A replica was cut off from a busy group. Fetching the whole state takes several checkpoint intervals, but fetching
+ * its changes does not.
+ */
 class LaggardProperties {
     private static final int LAGGARD = 3;
-    private static final int CHECKPOINT_INTERVAL = Bench.SETTINGS.checkpointInterval();
+    private static final int CHECKPOINT_INTERVAL = InMemoryGroup.SETTINGS.checkpointInterval();
     private static final long PAUSE_MICROS = 130_000;
 
     @Property(tries = 4, shrinking = ShrinkingMode.OFF)
-    void aLaggardGetsLevelUnderLoadAlthoughItsStateTakesSeveralCheckpoints(
+    void aLaggardCatchesUpUnderLoadAlthoughItsTransferSpansSeveralCheckpoints(
             @ForAll long seed, @ForAll @IntRange(min = 6_000, max = 12_000) int bytes) {
-        Bench bench = new Bench(4);
-        bench.ballast = new Random(seed)
+        InMemoryGroup group = new InMemoryGroup(4);
+        group.ballast = new Random(seed)
                 .ints(bytes, 'a', 'z' + 1)
                 .mapToObj(letter -> Character.toString((char) letter))
                 .collect(Collectors.joining());
-        bench.delayMicros = 20_000;
+        group.delayMicros = 20_000;
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            bench.replicaId(replicaId).start(Durability.MEMORY);
+            group.replica(replicaId).start(Durability.MEMORY);
         }
-        Bench.Seat laggard = bench.replicaId(LAGGARD);
+        InMemoryGroup.Node laggard = group.replica(LAGGARD);
         laggard.isCutOff = true;
-        load(bench, 3 * CHECKPOINT_INTERVAL);
+        load(group, 3 * CHECKPOINT_INTERVAL);
         laggard.isCutOff = false;
-        long healed = bench.replicaId(0).sequence();
+        long healed = group.replica(0).sequence();
         int rounds = 0;
-        while (!isLevel(bench)) {
-            load(bench, 1);
+        while (!isLevel(group)) {
+            load(group, 1);
             rounds++;
             assertTrue(rounds < 120, () -> laggard.node() + " at " + laggard.sequence() + ", took " + laggard.restored);
         }
-        load(bench, 2 * CHECKPOINT_INTERVAL);
-        assertTrue(isLevel(bench), "and it stays so");
+        load(group, 2 * CHECKPOINT_INTERVAL);
+        assertTrue(isLevel(group), "and it stays so");
         long first = laggard.restored.get(0);
         assertTrue(laggard.node().host().sequence() > first + 2L * CHECKPOINT_INTERVAL, "the first came late");
         assertTrue(first <= healed, "and is the one that there was when it began");
@@ -51,16 +54,16 @@ class LaggardProperties {
         assertEquals(List.of(), List.copyOf(laggard.suspects));
     }
 
-    private static boolean isLevel(Bench bench) {
-        return bench.replicaId(LAGGARD).sequence() + CHECKPOINT_INTERVAL
-                > bench.replicaId(0).sequence();
+    private static boolean isLevel(InMemoryGroup group) {
+        return group.replica(LAGGARD).sequence() + CHECKPOINT_INTERVAL
+                > group.replica(0).sequence();
     }
 
-    /** One after the other, whether or not what was asked before is ordered yet. */
-    private static void load(Bench bench, int operations) {
+    /** Requests follow each other, whether or not the earlier ones are ordered. */
+    private static void load(InMemoryGroup group, int operations) {
         for (int i = 0; i < operations; i++) {
-            bench.ask(1);
-            bench.pass(PAUSE_MICROS);
+            group.ask(1);
+            group.pass(PAUSE_MICROS);
         }
     }
 }

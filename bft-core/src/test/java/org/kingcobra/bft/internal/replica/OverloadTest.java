@@ -18,10 +18,10 @@ import org.kingcobra.bft.internal.message.Admission.Outcome;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Identity;
 
-/** Clients want more than the group can do, and nobody is faulty. */
+/** Clients offer more load than the group can order, and no replica is faulty. */
 @Tag("full")
 class OverloadTest {
-    /** Two batches of four under way, and 30 ms from a proposal to its decision: some 260 envelopes a second. */
+    /** Two batches of four are in flight, and a decision takes 30 ms. That is about 260 envelopes a second. */
     private static final OrderSettings SLOW = OrderSettings.DEFAULT
             .withWindow(2, 4)
             .withBatchesUpTo(4, 1 << 16)
@@ -33,7 +33,7 @@ class OverloadTest {
     private static final int ROUNDS = 600;
     private static final int WANTED_PER_ROUND = 10;
 
-    private final Bench bench = new Bench(4, SLOW);
+    private final InMemoryGroup group = new InMemoryGroup(4, SLOW);
     private final List<Identity> clients = IntStream.range(0, CLIENTS)
             .mapToObj(number -> Identities.wellKnown("client " + number))
             .toList();
@@ -42,72 +42,72 @@ class OverloadTest {
     @Test
     void aBacklogCostsNoCorrectLeaderItsRegency() {
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            bench.replicaId(replicaId).start(Durability.MEMORY);
+            group.replica(replicaId).start(Durability.MEMORY);
         }
-        bench.delayMicros = MESSAGE_MICROS;
+        group.delayMicros = MESSAGE_MICROS;
         int wanted = 0;
         for (int round = 0; round < ROUNDS; round++) {
             List<ByteString> envelopes = new ArrayList<>();
             for (int i = 0; i < WANTED_PER_ROUND; i++, wanted++) {
-                envelopes.add(bench.envelope(clients.get(wanted % CLIENTS), 1 + wanted / CLIENTS));
+                envelopes.add(group.envelope(clients.get(wanted % CLIENTS), 1 + wanted / CLIENTS));
             }
             for (int replicaId = 0; replicaId < 4; replicaId++) {
-                Collections.rotate(envelopes, 1); // where there is room for some, each replica takes others
-                submit(bench.replicaId(replicaId).node(), envelopes);
+                Collections.rotate(envelopes, 1); // With a small pool, each replica keeps different envelopes.
+                submit(group.replica(replicaId).node(), envelopes);
             }
-            bench.pass(10_000);
+            group.pass(10_000);
         }
         for (int replicaId = 0; replicaId < 4; replicaId++) {
             assertEquals(
                     0,
-                    bench.replicaId(replicaId).node().order().orElseThrow().replacedLeaders(),
+                    group.replica(replicaId).node().order().orElseThrow().replacedLeaders(),
                     "of replica " + replicaId + ", " + outcomes);
         }
         assertTrue(outcomes.getOrDefault(Outcome.BUSY, 0) > 4 * wanted / 2, "said at once: " + outcomes);
         assertTrue(
-                bench.replicaId(0).sequence() > ROUNDS / 6,
-                "at full speed: " + bench.replicaId(0).sequence());
+                group.replica(0).sequence() > ROUNDS / 6,
+                "at full speed: " + group.replica(0).sequence());
     }
 
     @Test
-    void aMachineThatStandsStillForAWhileCostsNoCorrectLeaderItsRegency() {
+    void aPausedMachineCostsNoCorrectLeaderItsRegency() {
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            bench.replicaId(replicaId).start(Durability.MEMORY);
+            group.replica(replicaId).start(Durability.MEMORY);
         }
-        bench.delayMicros = MESSAGE_MICROS;
-        bench.pass(SLOW.leaderTimeoutMicros());
+        group.delayMicros = MESSAGE_MICROS;
+        group.pass(SLOW.leaderTimeoutMicros());
         for (long operation = 1; operation <= 10; operation++) {
-            bench.submit(bench.envelope(clients.get(0), operation));
-            bench.pass(MESSAGE_MICROS);
-            bench.standStill(3 * SLOW.leaderTimeoutMicros());
+            group.submit(group.envelope(clients.get(0), operation));
+            group.pass(MESSAGE_MICROS);
+            group.standStill(3 * SLOW.leaderTimeoutMicros());
         }
-        bench.pass(SLOW.leaderTimeoutMicros());
+        group.pass(SLOW.leaderTimeoutMicros());
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            assertEquals(0, bench.replicaId(replicaId).node().regency().regency());
-            assertEquals(0, bench.replicaId(replicaId).node().holdings().pendingEnvelopes());
+            assertEquals(0, group.replica(replicaId).node().regency().regency());
+            assertEquals(0, group.replica(replicaId).node().holdings().pendingEnvelopes());
         }
     }
 
     @Test
-    void anEnvelopeThatLosesItsPlaceIsNamedSoThatItsClientGetsBusy() {
-        bench.replicaId(0).start(Durability.MEMORY);
-        ReplicaNode node = bench.replicaId(0).node();
+    void aDisplacedEnvelopeIsReportedSoThatItsClientGetsBusy() {
+        group.replica(0).start(Durability.MEMORY);
+        ReplicaNode node = group.replica(0).node();
         long taken = 0;
-        while (node.submit(bench.envelope(clients.get(0), taken + 1), 0).outcome() == Outcome.TAKEN) {
+        while (node.submit(group.envelope(clients.get(0), taken + 1), 0).outcome() == Outcome.TAKEN) {
             taken++;
         }
 
-        Admission modest = node.submit(bench.envelope(clients.get(1), 1), 0);
+        Admission modest = node.submit(group.envelope(clients.get(1), 1), 0);
 
         assertEquals(Outcome.TAKEN, modest.outcome());
-        assertEquals(List.of(bench.envelope(clients.get(0), taken)), modest.displaced());
+        assertEquals(List.of(group.envelope(clients.get(0), taken)), modest.displaced());
     }
 
     private void submit(ReplicaNode node, List<ByteString> envelopes) {
         for (ByteString envelope : envelopes) {
-            Admission admission = node.submit(envelope, bench.nowMicros());
+            Admission admission = node.submit(envelope, group.nowMicros());
             outcomes.merge(admission.outcome(), 1, Integer::sum);
         }
-        node.settle(bench.nowMicros());
+        node.settle(group.nowMicros());
     }
 }

@@ -19,30 +19,30 @@ import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.model.Digest;
 
-/** One replica among three others on a work bench: what it does to the world when something is wrong with it. */
+/** The effects of one replica of four when it lags, diverges, or has a lost or full disk. */
 class ReplicaNodeTest {
     private static final long SECOND_MICROS = 1_000_000;
 
-    private final Bench bench = new Bench(4);
-    private final Bench.Seat fourth = bench.replicaId(3);
+    private final InMemoryGroup group = new InMemoryGroup(4);
+    private final InMemoryGroup.Node fourth = group.replica(3);
 
     private void startAll() {
         for (int number = 0; number < 4; number++) {
-            bench.replicaId(number).start(Durability.DURABLE);
+            group.replica(number).start(Durability.DURABLE);
         }
     }
 
     private void assertAllAreEqual() {
         for (int number = 1; number < 4; number++) {
-            assertEquals(bench.replicaId(0).chainHead(), bench.replicaId(number).chainHead(), "replica " + number);
+            assertEquals(group.replica(0).chainHead(), group.replica(number).chainHead(), "replica " + number);
         }
     }
 
     @Test
     void fourReplicasOrderAndCheckpoint() {
         startAll();
-        bench.ask(9);
-        assertEquals(9, bench.replicaId(0).sequence());
+        group.ask(9);
+        assertEquals(9, group.replica(0).sequence());
         assertAllAreEqual();
         assertFalse(fourth.node().isLaterIncarnation());
         assertTrue(fourth.node().toString().contains("stable 8"), fourth.node()::toString);
@@ -50,38 +50,41 @@ class ReplicaNodeTest {
     }
 
     @Test
-    void aReplicaIsSeatedForGoodAlthoughItsNewestRecordsAreNotOnDisk() {
+    void aReplicaIsADurableMemberAlthoughItsNewestRecordsAreNotOnDisk() {
         startAll();
-        bench.ask(1);
+        group.ask(1);
         assertFalse(fourth.node().isAtRest());
         assertTrue(fourth.node().isDurableMember());
     }
 
     @Test
-    void whoWasAwayForLongTakesAStateAndNotTheWholeHistory() {
+    void aLongAbsentReplicaFetchesAStateAndNotTheWholeHistory() {
         startAll();
         fourth.isCutOff = true;
-        bench.ask(30);
+        group.ask(30);
         fourth.isCutOff = false;
-        bench.pass(SECOND_MICROS);
+        group.pass(SECOND_MICROS);
         assertAllAreEqual();
         assertTrue(fourth.restored.contains(28L), fourth.restored::toString);
         assertTrue(fourth.executed.size() < 10, fourth.executed::toString);
     }
 
-    /** Its log lacks what led to that state: if it signed a later checkpoint, it would vouch for decisions that a crash takes from it. */
+    /**
+     * The log lacks the decisions that led to that state. By signing a later checkpoint, the replica would vouch for
+     * decisions that a crash can erase.
+     */
     @Test
-    void whoFindsNoRoomForAStateThatItWasGivenLetsNothingFollowOnIt() {
+    void aReplicaWaitsUntilAFetchedStateFitsOnItsDisk() {
         startAll();
         fourth.isCutOff = true;
-        bench.ask(30);
+        group.ask(30);
         fourth.disk.hasRoomFor(0);
         fourth.isCutOff = false;
-        bench.pass(SECOND_MICROS);
+        group.pass(SECOND_MICROS);
         assertTrue(fourth.restored.contains(28L), fourth.restored::toString);
         assertTrue(fourth.node().order().isEmpty());
         fourth.disk.hasRoomFor(Long.MAX_VALUE);
-        bench.pass(SECOND_MICROS);
+        group.pass(SECOND_MICROS);
         fourth.isCutOff = true;
         fourth.crash(0);
         fourth.start(Durability.DURABLE);
@@ -89,102 +92,105 @@ class ReplicaNodeTest {
     }
 
     @Test
-    void whoCountsWronglyIsTakenForFaultyUntilItWasGivenTheRightState() {
+    void aMiscountingReplicaIsDivergedUntilItHasTheCertifiedState() {
         startAll();
         fourth.miscounts = true;
-        bench.ask(3);
+        group.ask(3);
         fourth.miscounts = false;
-        bench.ask(1);
+        group.ask(1);
         assertEquals(List.of(4L), fourth.diverged);
-        bench.pass(SECOND_MICROS);
+        group.pass(SECOND_MICROS);
         assertEquals(List.of(4L), fourth.restored);
-        bench.ask(5);
+        group.ask(5);
         assertAllAreEqual();
         assertEquals(List.of(4L), fourth.diverged);
     }
 
     @Test
-    void whoLostItsDiskTakesItsSeatInTheNextMembershipAndVotesInNoneBefore() {
+    void anAmnesiacReplicaVotesOnlyFromTheNextMembershipOn() {
         startAll();
-        bench.ask(9);
+        group.ask(9);
         fourth.crash(0);
         fourth.disk.files().forEach(fourth.disk::delete);
-        fourth.said.clear();
+        fourth.sent.clear();
         fourth.start(Durability.DURABLE);
         assertTrue(fourth.node().isLaterIncarnation());
         assertEquals(Optional.empty(), read(fourth.node()));
-        bench.pass(SECOND_MICROS);
+        group.pass(SECOND_MICROS);
         assertTrue(fourth.rejoins > 0);
         assertTrue(fourth.node().takesPart());
-        bench.ask(5);
+        group.ask(5);
         assertAllAreEqual();
         assertTrue(votedMemberships().allMatch(membership -> membership == 1));
         assertTrue(votedMemberships().findAny().isPresent());
     }
 
     private LongStream votedMemberships() {
-        return fourth.said.stream()
+        return fourth.sent.stream()
                 .filter(Message.VoteMessage.class::isInstance)
                 .mapToLong(cast -> ((Message.VoteMessage) cast).vote().slot().membership());
     }
 
-    /** It ran without its log for a while, as another incarnation: the log is whole and its votes are all there, but its seat is gone. */
+    /**
+     * The replica ran for a while as another incarnation, without its log. The log is intact, but its incarnation has
+     * left the roster.
+     */
     @Test
-    void whoGoesOnFromItsLogAndFindsItsSeatTakenAsksForItAgain() {
+    void aReplicaThatResumesAReplacedIncarnationAsksToRejoin() {
         startAll();
-        bench.ask(9);
+        group.ask(9);
         fourth.crash(0);
         fourth.start(Durability.MEMORY);
-        bench.pass(SECOND_MICROS);
+        group.pass(SECOND_MICROS);
         assertTrue(fourth.node().isLaterIncarnation() && fourth.node().takesPart());
-        bench.ask(2);
+        group.ask(2);
         fourth.crash(0);
         fourth.rejoins = 0;
         fourth.start(Durability.DURABLE);
         assertFalse(fourth.node().isLaterIncarnation());
-        bench.ask(Bench.SETTINGS.checkpointInterval());
-        bench.pass(SECOND_MICROS);
+        group.ask(InMemoryGroup.SETTINGS.checkpointInterval());
+        group.pass(SECOND_MICROS);
         assertTrue(fourth.rejoins > 0);
         assertTrue(fourth.node().takesPart(), fourth.node()::toString);
-        bench.ask(3);
+        group.ask(3);
         assertAllAreEqual();
     }
 
     @Test
     void aFullDiskStopsEverythingButTheNextTry() {
         startAll();
-        bench.ask(2);
+        group.ask(2);
         fourth.disk.hasRoomFor(0);
-        bench.ask(3);
+        group.ask(3);
         assertEquals(2, fourth.sequence());
         long retry = fourth.node().nextWakeMicros();
-        assertTrue(retry <= bench.nowMicros() + SECOND_MICROS, "it tries again soon");
-        fourth.said.clear();
-        fourth.node().receive(0, new Message.FetchBatch(1, Digest.ZERO), bench.nowMicros());
-        fourth.node().receive(0, new TransferMessage.AskCheckpoint(), bench.nowMicros());
-        fourth.node().submit(ByteString.EMPTY, bench.nowMicros());
-        bench.pass(SECOND_MICROS);
-        assertEquals(List.of(), fourth.said);
+        assertTrue(retry <= group.nowMicros() + SECOND_MICROS, "it tries again soon");
+        fourth.sent.clear();
+        fourth.node().receive(0, new Message.FetchBatch(1, Digest.ZERO), group.nowMicros());
+        fourth.node().receive(0, new TransferMessage.AskCheckpoint(), group.nowMicros());
+        fourth.node().submit(ByteString.EMPTY, group.nowMicros());
+        group.pass(SECOND_MICROS);
+        assertEquals(List.of(), fourth.sent);
         fourth.disk.hasRoomFor(Long.MAX_VALUE);
-        bench.pass(SECOND_MICROS);
-        bench.ask(1);
+        group.pass(SECOND_MICROS);
+        group.ask(1);
         assertAllAreEqual();
     }
 
     @Test
-    void theWholeGroupGoesOnFromItsDisksWhateverWasNotSynced() {
+    void theWholeGroupResumesFromItsDisksAfterLosingUnsyncedBytes() {
         startAll();
         for (int round = 0; round < 6; round++) {
-            bench.ask(3);
-            long before = bench.replicaId(0).sequence();
+            group.ask(3);
+            long before = group.replica(0).sequence();
             for (int number = 0; number < 4; number++) {
-                bench.replicaId(number).crash((20 * (round + number)) % 120);
+                group.replica(number).crash((20 * (round + number)) % 120);
             }
             startAll();
-            bench.pass(3 * SECOND_MICROS);
+            group.pass(3 * SECOND_MICROS);
             for (int number = 0; number < 4; number++) {
-                assertTrue(bench.replicaId(number).sequence() >= before, "replica " + number + " in round " + round);
-                assertFalse(bench.replicaId(number).node().isLaterIncarnation());
+                assertTrue(group.replica(number).sequence() >= before, "replica " + number + " in round " + round);
+                assertFalse(group.replica(number).node().isLaterIncarnation());
             }
             assertAllAreEqual();
         }

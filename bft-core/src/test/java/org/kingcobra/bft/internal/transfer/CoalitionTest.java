@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage.NewestCheckpoint;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** Two liars among seven replicas, 0 and 5, keep certificates to themselves; 6 takes a state. */
+/** Replicas 0 and 5 of seven are faulty, and withhold certificates. Replica 6 fetches a state. */
 class CoalitionTest {
     private static final List<Identity> REPLICAS = IntStream.range(0, 7)
             .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
@@ -38,7 +38,7 @@ class CoalitionTest {
                 .toList());
     }
 
-    private List<TransferEffect> names(int from, long sequence) {
+    private List<TransferEffect> announces(int from, long sequence) {
         return transfer.received(from, new NewestCheckpoint(Optional.of(checkpoint(sequence))), nowMicros);
     }
 
@@ -48,10 +48,10 @@ class CoalitionTest {
     }
 
     private void givesNothing(int periodsInVain) {
-        TransferEffect anew = new TransferEffect.Send(1, new AskCheckpoint());
+        TransferEffect poll = new TransferEffect.Send(1, new AskCheckpoint());
         int periods = 0;
         List<TransferEffect> effects = List.of();
-        while (!effects.contains(anew)) {
+        while (!effects.contains(poll)) {
             nowMicros += Snapshots.SETTINGS.answerMicros();
             effects = transfer.tick(nowMicros);
             periods++;
@@ -60,21 +60,21 @@ class CoalitionTest {
     }
 
     @Test
-    void liarsThatTakeTurnsInNamingWhatTheyDoNotGiveHoldUpNobodyTwice() {
+    void faultyDonorsThatTakeTurnsWithholdingAStateDelayOnlyOnceEach() {
         transfer.need(checkpoint(8), nowMicros);
-        names(0, 24);
-        names(1, 8);
-        names(2, 8);
-        isAskedFor(0, 24, names(3, 8));
+        announces(0, 24);
+        announces(1, 8);
+        announces(2, 8);
+        isAskedFor(0, 24, announces(3, 8));
         givesNothing(5);
-        names(5, 32);
-        names(1, 8);
-        names(2, 8);
-        isAskedFor(5, 32, names(3, 8));
+        announces(5, 32);
+        announces(1, 8);
+        announces(2, 8);
+        isAskedFor(5, 32, announces(3, 8));
         givesNothing(10);
-        names(0, 40);
-        names(5, 48);
-        names(1, 8);
-        isAskedFor(1, 8, names(2, 8));
+        announces(0, 40);
+        announces(5, 48);
+        announces(1, 8);
+        isAskedFor(1, 8, announces(2, 8));
     }
 }

@@ -9,80 +9,86 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.transfer.TransferMessage.AskManifest;
 import org.kingcobra.bft.internal.transfer.TransferMessage.Gone;
 
-/** Who takes a state while others go on: what is gone is not waited for, what is there is not taken again. */
-class OvertakenReplicaTest extends TakingReplica {
+/**
+ * A replica fetches a state while the group continues. It does not wait for discarded snapshots, or fetch a chunk
+ * twice.
+ */
+class OvertakenReplicaTest extends FetchingReplica {
     @Test
-    void whoHasItNoMoreIsNotWaitedFor() {
-        allName(NEW);
-        givesManifest(0, NEW);
-        assertEquals(List.of(), hear(1, new Gone(8)), "another checkpoint");
-        assertEquals(List.of(chunk(0, NEW, 0)), hear(1, new Gone(16)));
-        assertEquals(List.of(), hear(1, new Gone(16)), "once");
-        assertEquals(List.of(chunk(0, NEW, 1)), hear(2, new Gone(16)));
-        assertEquals(askEach(0, 1, 2), hear(0, new Gone(16)), "the next state without waiting");
+    void aDonorThatRepliesGoneIsNotAwaited() {
+        allAnnounce(NEW);
+        sendsManifest(0, NEW);
+        assertEquals(List.of(), receive(1, new Gone(8)), "another checkpoint");
+        assertEquals(List.of(chunk(0, NEW, 0)), receive(1, new Gone(16)));
+        assertEquals(List.of(), receive(1, new Gone(16)), "once");
+        assertEquals(List.of(chunk(0, NEW, 1)), receive(2, new Gone(16)));
+        assertEquals(askEach(0, 1, 2), receive(0, new Gone(16)), "the next state without waiting");
     }
 
     @Test
-    void whoSaysThatItHasGoneAndIsAloneIsNotAskedTwiceInARow() {
+    void aSoleDonorThatRepliesGoneIsNotAskedTwiceInARow() {
         transfer.need(OLD.checkpoint(), nowMicros);
-        names(0, NEW);
-        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), names(1, OLD));
-        assertEquals(askEach(0, 1, 2), hear(0, new Gone(16)));
-        names(0, NEW);
-        assertEquals(List.of(show(OLD), ask(1, new AskManifest(8))), names(1, OLD));
+        announces(0, NEW);
+        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), announces(1, OLD));
+        assertEquals(askEach(0, 1, 2), receive(0, new Gone(16)));
+        announces(0, NEW);
+        assertEquals(List.of(show(OLD), ask(1, new AskManifest(8))), announces(1, OLD));
     }
 
     @Test
-    void howLongDonorsNeedIsNotForgottenBecauseAStateIsGone() {
-        allName(OLD);
+    void aDiscardedSnapshotDoesNotResetTheTimeout() {
+        allAnnounce(OLD);
         int atFirst = periodsInVain();
         namedByAll(OLD);
         periodsInVain();
         namedByAll(OLD);
         for (int donor = 0; donor < 3; donor++) {
-            hear(donor, new Gone(8));
+            receive(donor, new Gone(8));
         }
         namedByAll(NEW);
         int now = periodsInVain();
         assertTrue(now > atFirst, now + " periods after " + atFirst);
     }
 
-    /** Else it would hold up a replica that has become patient until the others have it no more. */
+    /** Otherwise one donor could stall a replica with a long timeout until the others have discarded the snapshot. */
     @Test
-    void whatOneDonorIsGivenLongForIsAskedOfTheOthersAfterTheUsualTime() {
-        allName(OLD);
+    void anOverdueRequestGoesToIdleDonorsAfterTheUsualTimeout() {
+        allAnnounce(OLD);
         periodsInVain();
         namedByAll(OLD);
         periodsInVain();
         namedByAll(OLD);
         assertEquals(nowMicros + TIMEOUT_MICROS, transfer.nextWakeMicros());
         assertEquals(List.of(ask(1, new AskManifest(8))), later());
-        assertEquals(List.of(chunk(1, OLD, 0), chunk(2, OLD, 1)), givesManifest(1, OLD));
-        givesChunk(1, OLD, 0);
-        givesChunk(0, OLD, 2);
-        assertEquals(List.of(), givesChunk(1, OLD, 3), "2 says nothing");
+        assertEquals(List.of(chunk(1, OLD, 0), chunk(2, OLD, 1)), sendsManifest(1, OLD));
+        sendsChunk(1, OLD, 0);
+        sendsChunk(0, OLD, 2);
+        assertEquals(List.of(), sendsChunk(1, OLD, 3), "2 says nothing");
         assertEquals(List.of(chunk(0, OLD, 1)), later());
-        assertEquals(List.of(install(OLD)), givesChunk(0, OLD, 1));
+        assertEquals(List.of(install(OLD)), sendsChunk(0, OLD, 1));
     }
 
-    /** Else it could give a chunk now and then, and hold up for hours whom others would help at once. */
+    /**
+     * Otherwise the donor could send a chunk now and then, and stall for hours a replica that others would serve at
+     * once.
+     */
     @Test
-    void whoIsLeftAloneWithWhatTheOthersHaveNoMoreIsNotForgivenThatItIsLate() {
+    void theLastDonorsTimeoutsAreNotForgiven() {
         transfer.need(NEW.checkpoint(), nowMicros);
-        names(0, NEW);
-        names(1, NEW);
-        givesManifest(0, NEW);
-        hear(1, new Gone(16));
+        announces(0, NEW);
+        announces(1, NEW);
+        sendsManifest(0, NEW);
+        receive(1, new Gone(16));
         isLeftWhenLateFiveTimes(0, NEW);
     }
 
     private void namedByAll(Snapshot snapshot) {
-        names(0, snapshot);
-        names(1, snapshot);
-        names(2, snapshot);
+        announces(0, snapshot);
+        announces(1, snapshot);
+        announces(2, snapshot);
     }
 
-    /** Until all are asked for another state. */
+    /** The loop runs until the replica polls for another state. */
     private int periodsInVain() {
         int periods = 1;
         while (periods < 1_000 && !later().containsAll(askEach(0, 1, 2))) {
@@ -92,36 +98,36 @@ class OvertakenReplicaTest extends TakingReplica {
     }
 
     @Test
-    void whatItsOwnStateHasInCommonIsNotAskedFor() {
+    void chunksOfTheReplicasOwnStateAreNotRequested() {
         transfer.keep(OLD);
         transfer.need(NEW.checkpoint(), nowMicros);
-        names(0, NEW);
-        names(1, NEW);
-        givesManifest(0, NEW);
-        givesChunk(0, NEW, 1);
-        assertEquals(List.of(), givesChunk(0, NEW, 0), "not missing");
-        List<TransferEffect> effects = new ArrayList<>(givesChunk(1, NEW, 1));
-        effects.addAll(givesChunk(0, NEW, 3));
+        announces(0, NEW);
+        announces(1, NEW);
+        sendsManifest(0, NEW);
+        sendsChunk(0, NEW, 1);
+        assertEquals(List.of(), sendsChunk(0, NEW, 0), "not missing");
+        List<TransferEffect> effects = new ArrayList<>(sendsChunk(1, NEW, 1));
+        effects.addAll(sendsChunk(0, NEW, 3));
         assertEquals(List.of(install(NEW)), effects);
     }
 
     @Test
-    void whatWasVerifiedIsNotAskedForAgainAfterAnInterruption() {
-        allName(OLD);
-        givesManifest(0, OLD);
-        givesChunk(1, OLD, 0);
-        givesChunk(2, OLD, 1);
-        givesChunk(0, OLD, 2);
+    void verifiedChunksAreNotRequestedAgainAfterAnInterruption() {
+        allAnnounce(OLD);
+        sendsManifest(0, OLD);
+        sendsChunk(1, OLD, 0);
+        sendsChunk(2, OLD, 1);
+        sendsChunk(0, OLD, 2);
         List<TransferEffect> effects = later();
         while (!effects.containsAll(askEach(0, 1, 2))) {
             effects = later();
         }
         assertTrue(transfer.isUnderWay());
-        names(0, NEW);
-        names(1, NEW);
-        assertEquals(List.of(ask(0, new AskManifest(16))), names(2, NEW));
-        assertEquals(List.of(chunk(1, NEW, 1), chunk(2, NEW, 3)), givesManifest(0, NEW), "two chunks are the same");
-        givesChunk(1, NEW, 1);
-        assertEquals(List.of(install(NEW)), givesChunk(2, NEW, 3));
+        announces(0, NEW);
+        announces(1, NEW);
+        assertEquals(List.of(ask(0, new AskManifest(16))), announces(2, NEW));
+        assertEquals(List.of(chunk(1, NEW, 1), chunk(2, NEW, 3)), sendsManifest(0, NEW), "two chunks are the same");
+        sendsChunk(1, NEW, 1);
+        assertEquals(List.of(install(NEW)), sendsChunk(2, NEW, 3));
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.transfer.TransferMessage.AskCheckpoint;
 
-/** Replica 3 of 4 takes a state of many chunks over links on which each message takes its time. */
+/** Replica 3 of 4 fetches a state of many chunks over slow links. */
 class SlowDonorsTest {
     private static final int TAKER = 3;
     private static final TransferSettings SETTINGS = new TransferSettings(Snapshots.CHUNK_BYTES, 1_000, 16);
@@ -43,11 +43,11 @@ class SlowDonorsTest {
                         .collect(Collectors.joining()));
     }
 
-    private void givenBy(int... seats) {
+    private void givenBy(int... donors) {
         for (int replicaId = 0; replicaId < 4; replicaId++) {
             replicas.add(new StateTransfer(Snapshots.MEMBERSHIP, replicaId, SETTINGS));
         }
-        IntStream.of(seats).forEach(replicaId -> replicas.get(replicaId).keep(LARGE));
+        IntStream.of(donors).forEach(replicaId -> replicas.get(replicaId).keep(LARGE));
     }
 
     private void runUntil(long endMicros) {
@@ -86,7 +86,7 @@ class SlowDonorsTest {
     }
 
     @Test
-    void aDonorThatGivesNothingOfWhatItNamesHoldsNobodyUpForLong() {
+    void aDonorThatWithholdsItsAnnouncedStateCausesOnlyAShortDelay() {
         givenBy(0, 1);
         isMute = replicaId -> replicaId == 0;
         runUntil(3 * SETTINGS.answerMicros());
@@ -97,7 +97,7 @@ class SlowDonorsTest {
     }
 
     @Test
-    void aDonorThatAnswersAsLateAsItMayHoldsUpItsShareAlone() {
+    void aSlowDonorDelaysOnlyItsOwnShare() {
         givenBy();
         replicas.subList(0, TAKER).forEach(replica -> replica.keep(LARGER));
         extraMicros = replicaId -> replicaId == 0 ? SETTINGS.answerMicros() - 3 * delayMicros : 0;
@@ -107,9 +107,9 @@ class SlowDonorsTest {
                 installed.map(install -> install.state().state()));
     }
 
-    /** Its link carries one answer after the other, quickly for a while. */
+    /** The donor's link carries one answer at a time, and is fast at first. */
     @Test
-    void whoIsLateIsAskedForLessHoweverWellItWentBefore() {
+    void aLateDonorGetsFewerRequestsHoweverFastItWasBefore() {
         givenBy();
         replicas.subList(0, TAKER).forEach(replica -> replica.keep(LARGER));
         long[] free = new long[TAKER + 1];
@@ -126,7 +126,7 @@ class SlowDonorsTest {
     }
 
     @Test
-    void aStateIsTakenHoweverLongMessagesTake() {
+    void aStateIsFetchedHoweverLongMessagesTake() {
         for (long times : new long[] {1, 2, 5, 20}) {
             SlowDonorsTest slow = new SlowDonorsTest();
             slow.givenBy(0, 1, 2);

@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
-/** Replica 3 of 4 gives states to others. */
+/** Replica 3 of 4 serves states to its peers. */
 class SnapshotServerTest {
     private static final Snapshot OLD = Snapshots.of(8, "0000111122223333");
     private static final Snapshot NEW = Snapshots.of(16, "0000999922224444");
@@ -29,7 +29,7 @@ class SnapshotServerTest {
     private final StateTransfer transfer = new StateTransfer(Snapshots.MEMBERSHIP, 3, Snapshots.SETTINGS);
     private long nowMicros = 1;
 
-    private List<TransferEffect> hear(int from, TransferMessage message) {
+    private List<TransferEffect> receive(int from, TransferMessage message) {
         return transfer.received(from, message, nowMicros);
     }
 
@@ -39,68 +39,68 @@ class SnapshotServerTest {
 
     @Test
     void aDonorAnswersFromTheTwoNewestStatesThatItKept() {
-        assertEquals(List.of(answer(1, new NewestCheckpoint(Optional.empty()))), hear(1, new AskCheckpoint()));
+        assertEquals(List.of(answer(1, new NewestCheckpoint(Optional.empty()))), receive(1, new AskCheckpoint()));
         Snapshot newest = Snapshots.of(24, "00001111");
         transfer.keep(OLD);
         transfer.keep(newest);
         transfer.keep(NEW);
         assertEquals(
                 List.of(answer(1, new NewestCheckpoint(Optional.of(newest.checkpoint())))),
-                hear(1, new AskCheckpoint()));
-        assertEquals(List.of(answer(1, new Gone(8))), hear(1, new AskManifest(8)));
-        assertEquals(List.of(answer(1, new Gone(17))), hear(1, new AskManifest(17)));
-        assertEquals(List.of(answer(1, new FoundManifest(16, NEW.manifest()))), hear(1, new AskManifest(16)));
+                receive(1, new AskCheckpoint()));
+        assertEquals(List.of(answer(1, new Gone(8))), receive(1, new AskManifest(8)));
+        assertEquals(List.of(answer(1, new Gone(17))), receive(1, new AskManifest(17)));
+        assertEquals(List.of(answer(1, new FoundManifest(16, NEW.manifest()))), receive(1, new AskManifest(16)));
         assertEquals(
                 List.of(answer(2, new FoundChunk(16, 1, ByteString.copyFromUtf8("9999")))),
-                hear(2, new AskChunk(16, 1)));
+                receive(2, new AskChunk(16, 1)));
         for (int index : new int[] {-1, 4, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
-            assertEquals(List.of(), hear(2, new AskChunk(16, index)));
+            assertEquals(List.of(), receive(2, new AskChunk(16, index)));
         }
-        assertEquals(List.of(answer(2, new Gone(8))), hear(2, new AskChunk(8, 0)));
+        assertEquals(List.of(answer(2, new Gone(8))), receive(2, new AskChunk(8, 0)));
         assertFalse(transfer.isUnderWay(), "giving is no taking");
     }
 
     @Test
-    void aStateIsKeptForAsLongAsItIsBeingTaken() {
+    void aStateIsKeptWhileAPeerFetchesIt() {
         transfer.keep(OLD);
         TransferEffect piece = answer(2, new FoundChunk(8, 1, ByteString.copyFromUtf8("1111")));
         for (int later = 2; later < 40; later++) {
-            assertEquals(List.of(piece), hear(2, new AskChunk(8, 1)));
+            assertEquals(List.of(piece), receive(2, new AskChunk(8, 1)));
             transfer.keep(Snapshots.of(8L * later, "state " + later));
             nowMicros += 7 * Snapshots.SETTINGS.answerMicros();
         }
         nowMicros += Snapshots.SETTINGS.answerMicros();
         transfer.tick(nowMicros);
         transfer.keep(Snapshots.of(8 * 40, "state 40"));
-        assertEquals(List.of(answer(2, new Gone(8))), hear(2, new AskChunk(8, 1)));
+        assertEquals(List.of(answer(2, new Gone(8))), receive(2, new AskChunk(8, 1)));
         assertEquals(TransferSettings.SNAPSHOTS_KEPT, transfer.snapshots());
     }
 
     @Test
-    void eachPeerKeepsOneStateAndNoMore() {
+    void eachPeerPinsAtMostOneState() {
         for (int later = 1; later < 40; later++) {
             transfer.keep(Snapshots.of(8L * later, "state " + later));
             for (int older = 1; older <= later; older++) {
-                hear(later % 3, new AskManifest(8L * older));
+                receive(later % 3, new AskManifest(8L * older));
             }
-            hear(later % 3, new AskManifest(8L * Math.max(1, later - 1)));
+            receive(later % 3, new AskManifest(8L * Math.max(1, later - 1)));
             assertTrue(transfer.snapshots() <= TransferSettings.snapshotsMax(4), () -> "" + transfer.snapshots());
         }
         assertEquals(5, TransferSettings.snapshotsMax(4));
     }
 
     @Test
-    void aPeerIsGivenOnlySoMuchAtATime() {
+    void aPeersAnswersAreRateLimited() {
         transfer.keep(NEW);
         int given = 0;
-        while (!hear(1, new AskChunk(16, 0)).isEmpty()) {
+        while (!receive(1, new AskChunk(16, 0)).isEmpty()) {
             given++;
         }
         assertEquals(1024, given);
-        assertEquals(List.of(), hear(1, new AskManifest(16)));
-        assertEquals(1, hear(2, new AskChunk(16, 0)).size(), "others are not concerned");
+        assertEquals(List.of(), receive(1, new AskManifest(16)));
+        assertEquals(1, receive(2, new AskChunk(16, 0)).size(), "others are not concerned");
         nowMicros += Snapshots.SETTINGS.answerMicros();
-        assertEquals(1, hear(1, new AskManifest(16)).size());
+        assertEquals(1, receive(1, new AskManifest(16)).size());
     }
 
     @Test
@@ -129,7 +129,7 @@ class SnapshotServerTest {
         });
         transfer.keep(new Snapshot(NEW.checkpoint(), new StateImage(ByteString.EMPTY, List.of(page)), List.of()));
         for (int i = 0; i < 2_000; i++) {
-            hear(1, new AskChunk(16, 0));
+            receive(1, new AskChunk(16, 0));
         }
         assertEquals(1024, copies.get());
     }

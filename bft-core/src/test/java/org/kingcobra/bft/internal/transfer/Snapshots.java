@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
-/** States of four replicas' group, and checkpoints of them that three have signed. */
+/** States of a group of four replicas, with checkpoints that three have signed. */
 final class Snapshots {
     static final int CHUNK_BYTES = 4;
     static final TransferSettings SETTINGS = new TransferSettings(CHUNK_BYTES, 1_000, 2);
@@ -39,7 +39,7 @@ final class Snapshots {
         return new Snapshot(certificate(membership, sequence, digest, 3), image, index);
     }
 
-    /** All of one size, but the last. */
+    /** All pages but the last have one size. */
     private static List<Page> pages(ByteString snapshot) {
         List<Page> pages = new ArrayList<>();
         for (int from = 0; from < snapshot.size(); from += CHUNK_BYTES) {

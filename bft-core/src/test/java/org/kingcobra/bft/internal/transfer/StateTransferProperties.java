@@ -17,7 +17,10 @@ import org.kingcobra.bft.internal.transfer.TransferMessage.Gone;
 import org.kingcobra.bft.internal.transfer.TransferMessage.NewestCheckpoint;
 import org.kingcobra.bft.model.Digest;
 
-/** A taker and three donors, one of whom lies, over links that lose and reorder: it ends with a state that a quorum has signed. */
+/**
+ * A replica fetches from three donors, one of them faulty, over links that lose and reorder. It must end with a
+ * certified state.
+ */
 class StateTransferProperties {
     private static final int TAKER = 3;
     private static final long END_MICROS = 20_000_000;
@@ -30,21 +33,21 @@ class StateTransferProperties {
     private final List<Letter> onTheirWay = new ArrayList<>();
     private final List<TransferEffect.Install> installed = new ArrayList<>();
     private Random random = new Random(0);
-    private int liar;
+    private int faulty;
 
     @Property(tries = 200)
-    void oneLiarAmongTheDonorsCostsTimeAndNothingElse(
+    void oneFaultyDonorCostsTimeAndNothingElse(
             @ForAll long seed,
-            @ForAll @IntRange(max = 2) int liarSeat,
+            @ForAll @IntRange(max = 2) int faultyId,
             @ForAll @IntRange(max = 60) int lossPercent,
             @ForAll boolean isAmnesiac) {
-        begin(seed, liarSeat);
+        begin(seed, faultyId);
         StateTransfer taker = replicas.get(TAKER);
         perform(TAKER, isAmnesiac ? taker.start(1) : taker.need(OLD.checkpoint(), 1));
         for (long now = 1; now < END_MICROS && installed.isEmpty(); now += 100) {
             if (random.nextInt(20) == 0) {
-                replicas.get((liar + 1) % 3).keep(NEW);
-                replicas.get((liar + 2) % 3).keep(NEW);
+                replicas.get((faulty + 1) % 3).keep(NEW);
+                replicas.get((faulty + 2) % 3).keep(NEW);
             }
             deliver(now, lossPercent);
             if (taker.nextWakeMicros() <= now) {
@@ -56,9 +59,9 @@ class StateTransferProperties {
         assertEquals(taken.checkpoint().equals(OLD.checkpoint()) ? OLD : NEW, taken);
     }
 
-    private void begin(long seed, int liarSeat) {
+    private void begin(long seed, int faultyId) {
         random = new Random(seed);
-        liar = liarSeat;
+        faulty = faultyId;
         replicas.clear();
         onTheirWay.clear();
         installed.clear();
@@ -86,7 +89,7 @@ class StateTransferProperties {
             if (effect instanceof TransferEffect.Warn warn) {
                 throw new AssertionError(warn.what());
             } else if (effect instanceof TransferEffect.Send send) {
-                TransferMessage message = replicaId == liar ? falsified(send.message()) : send.message();
+                TransferMessage message = replicaId == faulty ? falsified(send.message()) : send.message();
                 onTheirWay.add(new Letter(replicaId, send.to(), message));
             } else if (effect instanceof TransferEffect.Show show) {
                 assertTrue(show.checkpoint().sequence() >= OLD.sequence());
@@ -95,15 +98,15 @@ class StateTransferProperties {
             } else if (effect instanceof TransferEffect.NothingNewer) {
                 throw new AssertionError("there is a checkpoint");
             } else if (effect instanceof TransferEffect.Suspect suspect) {
-                assertEquals(liar, suspect.donor(), suspect.why());
-                assertTrue(suspect.why().contains("gave"));
+                assertEquals(faulty, suspect.donor(), suspect.why());
+                assertTrue(suspect.why().contains("sent"));
             } else {
                 throw new IllegalArgumentException("unknown effect: " + effect);
             }
         }
     }
 
-    /** Sometimes. */
+    /** Falsifies some of the messages. */
     private TransferMessage falsified(TransferMessage message) {
         if (random.nextInt(3) == 0) {
             return message;

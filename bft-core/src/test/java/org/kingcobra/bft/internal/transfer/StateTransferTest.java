@@ -21,41 +21,41 @@ import org.kingcobra.bft.internal.transfer.TransferMessage.FoundManifest;
 import org.kingcobra.bft.internal.transfer.TransferMessage.NewestCheckpoint;
 import org.kingcobra.bft.model.Digest;
 
-/** How a state is looked for, taken piece by piece and verified. */
-class StateTransferTest extends TakingReplica {
+/** The poll for a checkpoint, and the download and verification of its chunks. */
+class StateTransferTest extends FetchingReplica {
     @Test
-    void whoForgotEverythingAsksAllOthersAndNeedsTheAnswersOfThree() {
+    void anAmnesiacReplicaPollsAllPeersAndNeedsThreeAnswers() {
         assertFalse(transfer.isUnderWay());
         assertEquals(Long.MAX_VALUE, transfer.nextWakeMicros());
         assertEquals(askEach(0, 1, 2), transfer.start(nowMicros));
         assertTrue(transfer.isUnderWay());
-        assertEquals(List.of(), names(0, NEW));
-        assertEquals(List.of(), names(1, OLD));
-        assertEquals(List.of(), names(1, OLD), "one answer of each counts");
-        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), namesNone(2));
+        assertEquals(List.of(), announces(0, NEW));
+        assertEquals(List.of(), announces(1, OLD));
+        assertEquals(List.of(), announces(1, OLD), "one answer of each counts");
+        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), announcesNone(2));
     }
 
     @Test
-    void whoIsBehindCountsItself() {
+    void aLaggingReplicaCountsItselfInThePoll() {
         assertEquals(askEach(0, 1, 2), transfer.need(OLD.checkpoint(), nowMicros));
-        names(0, OLD);
-        assertEquals(List.of(show(OLD), ask(0, new AskManifest(8))), namesNone(1));
+        announces(0, OLD);
+        assertEquals(List.of(show(OLD), ask(0, new AskManifest(8))), announcesNone(1));
     }
 
     @Test
-    void whoLooksForTheNewestInVainAndHearsOfOneCountsItself() {
+    void aPollingReplicaCountsItselfOnceItLearnsOfACheckpoint() {
         transfer.start(nowMicros);
-        names(0, NEW);
-        assertEquals(List.of(), names(1, NEW), "the third is gone");
+        announces(0, NEW);
+        assertEquals(List.of(), announces(1, NEW), "the third is gone");
         assertEquals(List.of(ask(0, new AskManifest(16))), transfer.need(NEW.checkpoint(), nowMicros));
     }
 
     @Test
-    void whereNobodyHasACheckpointTheGenesisIsTheNewest() {
+    void theGenesisIsTheNewestStateIfNoPeerHasACheckpoint() {
         transfer.start(nowMicros);
-        namesNone(0);
-        namesNone(1);
-        assertEquals(List.of(new TransferEffect.NothingNewer()), namesNone(2));
+        announcesNone(0);
+        announcesNone(1);
+        assertEquals(List.of(new TransferEffect.NothingNewer()), announcesNone(2));
         assertFalse(transfer.isUnderWay());
         assertEquals(Long.MAX_VALUE, transfer.nextWakeMicros());
     }
@@ -74,175 +74,178 @@ class StateTransferTest extends TakingReplica {
                 OLD.manifest().digest(),
                 NEW.checkpoint().signatures());
         transfer.start(nowMicros);
-        namesNone(0);
-        namesNone(1);
+        announcesNone(0);
+        announcesNone(1);
         for (Certificate forged : List.of(Snapshots.certificate(0, 16, state, 2), writes, renamed)) {
-            assertEquals(List.of(), hear(2, new NewestCheckpoint(Optional.of(forged))));
+            assertEquals(List.of(), receive(2, new NewestCheckpoint(Optional.of(forged))));
         }
-        assertEquals(List.of(show(NEW), ask(2, new AskManifest(16))), names(2, NEW));
+        assertEquals(List.of(show(NEW), ask(2, new AskManifest(16))), announces(2, NEW));
     }
 
     @Test
-    void aCheckpointOfALaterMembershipIsAsGood() {
+    void aCheckpointOfALaterMembershipIsAccepted() {
         Snapshot later = Snapshots.of(5, 24, "state");
         transfer.need(OLD.checkpoint(), nowMicros);
-        names(0, OLD);
-        assertEquals(List.of(show(later), ask(1, new AskManifest(24))), names(1, later));
+        announces(0, OLD);
+        assertEquals(List.of(show(later), ask(1, new AskManifest(24))), announces(1, later));
     }
 
     @Test
-    void whoHasNotAnsweredIsAskedAgain() {
+    void aSilentPeerIsPolledAgain() {
         transfer.start(nowMicros);
-        namesNone(1);
+        announcesNone(1);
         assertEquals(nowMicros + TIMEOUT_MICROS, transfer.nextWakeMicros());
         assertEquals(List.of(), transfer.tick(nowMicros));
         assertEquals(askEach(0, 2), later());
     }
 
     @Test
-    void whereTheAnswersDoNotHelpAllAreAskedAnew() {
+    void allPeersArePolledAgainIfTheAnswersDoNotHelp() {
         transfer.need(NEW.checkpoint(), nowMicros);
-        names(0, OLD);
-        assertEquals(List.of(), names(1, OLD));
+        announces(0, OLD);
+        assertEquals(List.of(), announces(1, OLD));
         assertEquals(askEach(0, 1, 2), later());
-        names(0, OLD);
-        assertEquals(List.of(show(NEW), ask(1, new AskManifest(16))), names(1, NEW));
+        announces(0, OLD);
+        assertEquals(List.of(show(NEW), ask(1, new AskManifest(16))), announces(1, NEW));
     }
 
     @Test
-    void whereNobodyGivesTheWantedStateAnOlderOneIsTaken() {
+    void anOlderStateIsFetchedIfNoPeerServesTheWantedOne() {
         transfer.need(NEW.checkpoint(), nowMicros);
-        names(0, OLD);
-        names(1, OLD);
+        announces(0, OLD);
+        announces(1, OLD);
         later();
-        names(0, OLD);
-        names(1, OLD);
+        announces(0, OLD);
+        announces(1, OLD);
         assertEquals(List.of(ask(0, new AskManifest(8))), later());
-        givesManifest(0, OLD);
+        sendsManifest(0, OLD);
         List<TransferEffect> effects = new ArrayList<>();
         for (int index = 0; index < OLD.manifest().pages(); index++) {
-            effects.addAll(givesChunk(1, OLD, index));
-            effects.addAll(givesChunk(0, OLD, index));
+            effects.addAll(sendsChunk(1, OLD, index));
+            effects.addAll(sendsChunk(0, OLD, index));
         }
         assertTrue(effects.contains(install(OLD)), effects::toString);
-        names(0, OLD);
-        names(1, OLD);
+        announces(0, OLD);
+        announces(1, OLD);
         later();
-        names(0, OLD);
-        names(1, OLD);
+        announces(0, OLD);
+        announces(1, OLD);
         assertEquals(askEach(0, 1, 2), later(), "and the older one is not taken twice");
     }
 
     @Test
-    void whoAloneNamesTheNewestAndGivesNothingIsNotAskedTwiceInARow() {
+    void aSoleDonorThatSendsNothingIsNotAskedTwiceInARow() {
         transfer.need(OLD.checkpoint(), nowMicros);
-        names(0, NEW);
-        List<TransferEffect> effects = names(1, OLD);
+        announces(0, NEW);
+        List<TransferEffect> effects = announces(1, OLD);
         while (!effects.contains(ask(1, new AskCheckpoint()))) {
             effects = later();
         }
-        names(0, NEW);
-        assertEquals(List.of(show(OLD), ask(1, new AskManifest(8))), names(1, OLD));
+        announces(0, NEW);
+        assertEquals(List.of(show(OLD), ask(1, new AskManifest(8))), announces(1, OLD));
     }
 
-    /** Else liars who have its certificate alone could name it in turn, and give nothing, for ever. */
+    /** Otherwise faulty donors that alone hold its certificate could announce it in turn, and never send the state. */
     @Test
-    void whatOneAloneNamesIsShownToAllSoThatOthersCanGiveIt() {
+    void aCertificateFromOnePeerIsBroadcastSoThatOthersCanServeItsState() {
         transfer.need(NEW.checkpoint(), nowMicros);
-        names(0, NEW);
-        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), names(1, OLD));
-        hear(0, new TransferMessage.Gone(16));
-        names(1, NEW);
-        assertEquals(List.of(ask(1, new AskManifest(16))), names(2, NEW), "both can: there is nothing to show");
+        announces(0, NEW);
+        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), announces(1, OLD));
+        receive(0, new TransferMessage.Gone(16));
+        announces(1, NEW);
+        assertEquals(List.of(ask(1, new AskManifest(16))), announces(2, NEW), "both can: there is nothing to show");
     }
 
     @Test
-    void whoAloneNamesTheNewestAndGivesItChunkByChunkIsLeftAsSoon() {
+    void aSoleDonorThatTricklesChunksIsLeftJustAsSoon() {
         transfer.need(OLD.checkpoint(), nowMicros);
-        names(0, NEW);
-        names(1, OLD);
-        givesManifest(0, NEW);
+        announces(0, NEW);
+        announces(1, OLD);
+        sendsManifest(0, NEW);
         isLeftWhenLateFiveTimes(0, NEW);
     }
 
     @Test
-    void aNewNeedWhileAStateIsTakenIsSeenToAfterwards() {
-        allName(OLD);
+    void aNewerCheckpointIsFetchedAfterTheRunningDownload() {
+        allAnnounce(OLD);
         assertEquals(List.of(), transfer.need(NEW.checkpoint(), nowMicros));
         assertTrue(transfer.isUnderWay());
     }
 
     @Test
     void chunksAreAskedOfSeveralDonorsAFewAtATime() {
-        allName(NEW);
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), givesManifest(0, NEW));
-        assertEquals(List.of(chunk(0, NEW, 2)), givesChunk(1, NEW, 0));
-        assertEquals(List.of(chunk(1, NEW, 3)), givesChunk(2, NEW, 1));
-        assertEquals(List.of(), givesChunk(0, NEW, 2));
-        assertEquals(List.of(install(NEW)), givesChunk(1, NEW, 3));
+        allAnnounce(NEW);
+        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), sendsManifest(0, NEW));
+        assertEquals(List.of(chunk(0, NEW, 2)), sendsChunk(1, NEW, 0));
+        assertEquals(List.of(chunk(1, NEW, 3)), sendsChunk(2, NEW, 1));
+        assertEquals(List.of(), sendsChunk(0, NEW, 2));
+        assertEquals(List.of(install(NEW)), sendsChunk(1, NEW, 3));
         assertFalse(transfer.isUnderWay());
     }
 
     @Test
-    void onlyWhoNamedTheCheckpointIsAskedForIt() {
+    void onlyPeersThatAnnouncedTheCheckpointAreAskedForIt() {
         transfer.start(nowMicros);
-        names(0, OLD);
-        names(1, NEW);
-        namesNone(2);
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(1, NEW, 1)), givesManifest(1, NEW));
+        announces(0, OLD);
+        announces(1, NEW);
+        announcesNone(2);
+        assertEquals(List.of(chunk(1, NEW, 0), chunk(1, NEW, 1)), sendsManifest(1, NEW));
     }
 
     @Test
-    void aFalseManifestCostsItsGiverItsPartAndIsReported() {
-        allName(NEW);
+    void theDonorOfAFalseManifestIsExcludedAndReported() {
+        allAnnounce(NEW);
         Manifest forged = new Manifest(
                 NEW.manifest().summary(), OLD.manifest().pages(), OLD.manifest().digests());
-        List<TransferEffect> effects = hear(0, new FoundManifest(16, forged));
+        List<TransferEffect> effects = receive(0, new FoundManifest(16, forged));
         assertEquals(Set.of(0), suspects(effects));
         assertTrue(effects.contains(ask(2, new AskManifest(16))), effects::toString);
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), givesManifest(2, NEW));
+        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), sendsManifest(2, NEW));
     }
 
     @Test
-    void aFalsePieceCostsItsGiverAllItWasAskedFor() {
+    void theDonorOfAFalseChunkLosesAllItsRequests() {
         transfer.start(nowMicros);
-        names(0, NEW);
-        names(1, NEW);
-        namesNone(2);
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(0, NEW, 1)), givesManifest(0, NEW));
-        assertEquals(List.of(chunk(0, NEW, 2)), givesChunk(0, NEW, 1), "the other has its share");
-        List<TransferEffect> effects = hear(1, new FoundChunk(16, 0, ByteString.copyFromUtf8("liar")));
+        announces(0, NEW);
+        announces(1, NEW);
+        announcesNone(2);
+        assertEquals(List.of(chunk(1, NEW, 0), chunk(0, NEW, 1)), sendsManifest(0, NEW));
+        assertEquals(List.of(chunk(0, NEW, 2)), sendsChunk(0, NEW, 1), "the other has its share");
+        List<TransferEffect> effects = receive(1, new FoundChunk(16, 0, ByteString.copyFromUtf8("liar")));
         assertEquals(Set.of(1), suspects(effects));
         assertTrue(effects.contains(chunk(0, NEW, 0)), effects::toString);
-        assertEquals(List.of(), givesChunk(1, NEW, 2), "nothing of it is taken any more");
-        givesChunk(0, NEW, 0);
-        givesChunk(0, NEW, 2);
-        assertEquals(List.of(install(NEW)), givesChunk(0, NEW, 3));
+        assertEquals(List.of(), sendsChunk(1, NEW, 2), "nothing of it is taken any more");
+        sendsChunk(0, NEW, 0);
+        sendsChunk(0, NEW, 2);
+        assertEquals(List.of(install(NEW)), sendsChunk(0, NEW, 3));
     }
 
     @Test
     void aSilentDonorIsOvertakenByTheNext() {
-        allName(NEW);
+        allAnnounce(NEW);
         assertEquals(nowMicros + TIMEOUT_MICROS, transfer.nextWakeMicros());
         assertEquals(List.of(ask(1, new AskManifest(16))), later());
-        assertEquals(List.of(chunk(2, NEW, 0), chunk(1, NEW, 1)), givesManifest(1, NEW));
+        assertEquals(List.of(chunk(2, NEW, 0), chunk(1, NEW, 1)), sendsManifest(1, NEW));
         assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), later());
     }
 
     @Test
-    void anAnswerThatComesLateIsTakenAllTheSame() {
-        allName(NEW);
+    void aLateAnswerIsStillAccepted() {
+        allAnnounce(NEW);
         later();
-        assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), givesManifest(0, NEW));
-        assertEquals(List.of(), givesManifest(1, NEW), "once");
+        assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), sendsManifest(0, NEW));
+        assertEquals(List.of(), sendsManifest(1, NEW), "once");
         assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), later(), "who was late is asked for one");
-        assertEquals(List.of(chunk(1, NEW, 2)), givesChunk(2, NEW, 0));
-        assertEquals(List.of(), givesChunk(1, NEW, 0), "once");
+        assertEquals(List.of(chunk(1, NEW, 2)), sendsChunk(2, NEW, 0));
+        assertEquals(List.of(), sendsChunk(1, NEW, 0), "once");
     }
 
-    /** Its answers take longer the more it is asked for: what was asked for anew would come twice over a slow link. */
+    /**
+     * The donor's answers take longer with each open request. Repeated requests would fetch chunks twice over a slow
+     * link.
+     */
     @Test
-    void aDonorThatWasLateHasHalfAsManyQuestionsAndOneMoreForEachAnswerInTime() {
+    void aLateDonorsRequestLimitIsHalvedAndGrowsByOneForEachTimelyAnswer() {
         StateTransfer eager = new StateTransfer(
                 Snapshots.MEMBERSHIP, 3, new TransferSettings(Snapshots.CHUNK_BYTES, TIMEOUT_MICROS, 8));
         Snapshot state = Snapshots.of(16, "a state of more pieces than can be asked for at one time");
@@ -258,16 +261,16 @@ class StateTransferTest extends TakingReplica {
     }
 
     @Test
-    void whereAllDonorsLieOrAreSilentOthersAreLookedFor() {
+    void theReplicaPollsAgainIfAllDonorsAreFaultyOrSilent() {
         transfer.start(nowMicros);
-        names(0, NEW);
-        namesNone(1);
-        namesNone(2);
-        List<TransferEffect> effects = hear(0, new FoundManifest(16, OLD.manifest()));
+        announces(0, NEW);
+        announcesNone(1);
+        announcesNone(2);
+        List<TransferEffect> effects = receive(0, new FoundManifest(16, OLD.manifest()));
         assertTrue(effects.containsAll(askEach(0, 1, 2)), effects::toString);
-        namesNone(0);
-        names(1, NEW);
-        assertEquals(List.of(show(NEW), ask(1, new AskManifest(16))), namesNone(2));
+        announcesNone(0);
+        announces(1, NEW);
+        assertEquals(List.of(show(NEW), ask(1, new AskManifest(16))), announcesNone(2));
         for (int miss = 0; miss < 4; miss++) {
             assertEquals(List.of(ask(1, new AskManifest(16))), later());
         }
@@ -275,47 +278,47 @@ class StateTransferTest extends TakingReplica {
     }
 
     @Test
-    void answersThatNobodyAskedForChangeNothing() {
-        assertEquals(List.of(), names(0, NEW));
-        assertEquals(List.of(), givesManifest(0, NEW));
-        assertEquals(List.of(), givesChunk(0, NEW, 0));
+    void unrequestedAnswersChangeNothing() {
+        assertEquals(List.of(), announces(0, NEW));
+        assertEquals(List.of(), sendsManifest(0, NEW));
+        assertEquals(List.of(), sendsChunk(0, NEW, 0));
         transfer.start(nowMicros);
-        names(0, NEW);
-        namesNone(1);
-        names(2, NEW);
-        assertEquals(List.of(), givesManifest(1, NEW), "of no donor");
-        assertEquals(List.of(), givesManifest(0, OLD), "for another checkpoint");
-        assertEquals(List.of(), hear(2, new FoundManifest(16, OLD.manifest())), "another was asked");
-        assertEquals(List.of(), givesChunk(0, NEW, 0), "for the manifest");
-        assertEquals(List.of(), hear(0, new FoundChunk(16, -1, ByteString.EMPTY)));
-        assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), givesManifest(0, NEW));
-        assertEquals(List.of(), givesManifest(0, NEW), "once");
-        assertEquals(List.of(), givesChunk(1, NEW, 0), "of no donor");
-        assertEquals(List.of(), givesChunk(2, OLD, 0), "of another checkpoint");
-        assertEquals(List.of(), hear(0, new FoundChunk(16, 0, ByteString.EMPTY)), "another was asked");
-        assertEquals(List.of(), hear(2, new FoundChunk(16, -1, ByteString.EMPTY)));
-        assertEquals(List.of(), hear(2, new FoundChunk(16, Integer.MAX_VALUE, ByteString.EMPTY)));
-        assertEquals(List.of(chunk(2, NEW, 2)), givesChunk(2, NEW, 0));
-        assertEquals(List.of(), givesChunk(2, NEW, 0), "once");
+        announces(0, NEW);
+        announcesNone(1);
+        announces(2, NEW);
+        assertEquals(List.of(), sendsManifest(1, NEW), "of no donor");
+        assertEquals(List.of(), sendsManifest(0, OLD), "for another checkpoint");
+        assertEquals(List.of(), receive(2, new FoundManifest(16, OLD.manifest())), "another was asked");
+        assertEquals(List.of(), sendsChunk(0, NEW, 0), "for the manifest");
+        assertEquals(List.of(), receive(0, new FoundChunk(16, -1, ByteString.EMPTY)));
+        assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), sendsManifest(0, NEW));
+        assertEquals(List.of(), sendsManifest(0, NEW), "once");
+        assertEquals(List.of(), sendsChunk(1, NEW, 0), "of no donor");
+        assertEquals(List.of(), sendsChunk(2, OLD, 0), "of another checkpoint");
+        assertEquals(List.of(), receive(0, new FoundChunk(16, 0, ByteString.EMPTY)), "another was asked");
+        assertEquals(List.of(), receive(2, new FoundChunk(16, -1, ByteString.EMPTY)));
+        assertEquals(List.of(), receive(2, new FoundChunk(16, Integer.MAX_VALUE, ByteString.EMPTY)));
+        assertEquals(List.of(chunk(2, NEW, 2)), sendsChunk(2, NEW, 0));
+        assertEquals(List.of(), sendsChunk(2, NEW, 0), "once");
     }
 
     @Test
-    void aStateWithoutBytesIsItsManifest() {
+    void anEmptyStateNeedsOnlyItsManifest() {
         Snapshot empty = Snapshots.of(16, "");
-        allName(empty);
-        assertEquals(List.of(install(empty)), givesManifest(0, empty));
+        allAnnounce(empty);
+        assertEquals(List.of(install(empty)), sendsManifest(0, empty));
     }
 
     @Test
-    void aStateOfEqualPiecesIsMadeOfOne() {
+    void equalChunksAreFetchedOnce() {
         Snapshot equal = Snapshots.of(16, "zerozerozero");
-        allName(equal);
-        assertEquals(List.of(chunk(1, equal, 0)), givesManifest(0, equal));
-        assertEquals(List.of(install(equal)), givesChunk(1, equal, 0));
+        allAnnounce(equal);
+        assertEquals(List.of(chunk(1, equal, 0)), sendsManifest(0, equal));
+        assertEquals(List.of(install(equal)), sendsChunk(1, equal, 0));
     }
 
     @Test
-    void settingsThatMakeNoSenseAreRefused() {
+    void invalidSettingsAreRefused() {
         assertThrows(IllegalArgumentException.class, () -> new TransferSettings(0, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new TransferSettings(1, 0, 1));
         assertThrows(IllegalArgumentException.class, () -> new TransferSettings(1, 1, 0));

@@ -25,7 +25,7 @@ import org.kingcobra.bft.internal.wire.NewestCheckpointProto;
 import org.kingcobra.bft.internal.wire.TransferMessageProto;
 import org.kingcobra.bft.model.Digest;
 
-/** What replicas say to each other about states, as bytes. */
+/** The encoding of the messages of state transfer. */
 class TransferCodecProperties {
     private static final Snapshot STATE = Snapshots.of(8, "a state in chunks");
 
@@ -82,7 +82,7 @@ class TransferCodecProperties {
     }
 
     @Property(tries = 500)
-    void anyBytesGetAnAnswer(@ForAll byte[] noise) {
+    void decodingAnyBytesNeverThrows(@ForAll byte[] noise) {
         TransferCodec.decode(ByteString.copyFrom(noise))
                 .ifPresent(message ->
                         assertEquals(Optional.of(message), TransferCodec.decode(TransferCodec.encode(message))));
@@ -98,7 +98,7 @@ class TransferCodecProperties {
     }
 
     @Example
-    void bytesThatAreNoMessageAreNone() {
+    void malformedBytesDecodeToNothing() {
         assertNone(TransferMessageProto.getDefaultInstance());
         assertNone(TransferMessageProto.newBuilder()
                 .setNewestCheckpoint(
@@ -117,7 +117,7 @@ class TransferCodecProperties {
     }
 
     @Example
-    void aManifestWithMoreThanAStateMayHaveIsNone() {
+    void anOversizedManifestIsRefused() {
         ByteString summary = ByteString.copyFrom(new byte[Manifest.SUMMARY_BYTES_MAX + 1]);
         assertNone(TransferMessageProto.newBuilder()
                 .setFoundManifest(FoundManifestProto.newBuilder()
@@ -128,7 +128,7 @@ class TransferCodecProperties {
     }
 
     @Example
-    void aQuestionForAPieceWithoutANumberIsForTheFirst() {
+    void aChunkRequestWithoutAnIndexIsForTheFirstChunk() {
         TransferMessageProto asked = TransferMessageProto.newBuilder()
                 .setAskChunk(AskChunkProto.getDefaultInstance())
                 .build();

@@ -16,8 +16,8 @@ import org.kingcobra.bft.internal.transfer.TransferMessage.FoundChunk;
 import org.kingcobra.bft.internal.transfer.TransferMessage.FoundManifest;
 import org.kingcobra.bft.internal.transfer.TransferMessage.NewestCheckpoint;
 
-/** Replica 3 of 4 takes a state; the test says what the others answer. */
-abstract class TakingReplica {
+/** Replica 3 of 4 fetches a state. The test supplies the answers of the others. */
+abstract class FetchingReplica {
     static final long TIMEOUT_MICROS = Snapshots.SETTINGS.answerMicros();
     static final Snapshot OLD = Snapshots.of(8, "0000111122223333");
     static final Snapshot NEW = Snapshots.of(16, "0000999922224444");
@@ -25,24 +25,24 @@ abstract class TakingReplica {
     final StateTransfer transfer = new StateTransfer(Snapshots.MEMBERSHIP, 3, Snapshots.SETTINGS);
     long nowMicros = 1;
 
-    List<TransferEffect> hear(int from, TransferMessage message) {
+    List<TransferEffect> receive(int from, TransferMessage message) {
         return transfer.received(from, message, nowMicros);
     }
 
-    List<TransferEffect> names(int from, Snapshot snapshot) {
-        return hear(from, new NewestCheckpoint(Optional.of(snapshot.checkpoint())));
+    List<TransferEffect> announces(int from, Snapshot snapshot) {
+        return receive(from, new NewestCheckpoint(Optional.of(snapshot.checkpoint())));
     }
 
-    List<TransferEffect> namesNone(int from) {
-        return hear(from, new NewestCheckpoint(Optional.empty()));
+    List<TransferEffect> announcesNone(int from) {
+        return receive(from, new NewestCheckpoint(Optional.empty()));
     }
 
-    List<TransferEffect> givesManifest(int from, Snapshot snapshot) {
-        return hear(from, new FoundManifest(snapshot.sequence(), snapshot.manifest()));
+    List<TransferEffect> sendsManifest(int from, Snapshot snapshot) {
+        return receive(from, new FoundManifest(snapshot.sequence(), snapshot.manifest()));
     }
 
-    List<TransferEffect> givesChunk(int from, Snapshot snapshot, int index) {
-        return hear(
+    List<TransferEffect> sendsChunk(int from, Snapshot snapshot, int index) {
+        return receive(
                 from,
                 new FoundChunk(snapshot.sequence(), index, snapshot.chunk(index).orElseThrow()));
     }
@@ -86,20 +86,20 @@ abstract class TakingReplica {
         return suspects;
     }
 
-    /** All three have it, so that replica 0 is asked for the manifest. */
-    void allName(Snapshot snapshot) {
+    /** All three peers announce the snapshot, so that replica 0 is asked for the manifest. */
+    void allAnnounce(Snapshot snapshot) {
         transfer.start(nowMicros);
-        names(0, snapshot);
-        names(1, snapshot);
-        assertEquals(List.of(ask(0, new AskManifest(snapshot.sequence()))), names(2, snapshot));
+        announces(0, snapshot);
+        announces(1, snapshot);
+        assertEquals(List.of(ask(0, new AskManifest(snapshot.sequence()))), announces(2, snapshot));
     }
 
-    /** However many chunks it gives meanwhile: then everybody is asked anew. */
+    /** After five timeouts the replica polls again, however many chunks the donor has sent meanwhile. */
     void isLeftWhenLateFiveTimes(int donor, Snapshot snapshot) {
         List<TransferEffect> effects = new ArrayList<>();
         for (int late = 0; late < 5; late++) {
             assertFalse(effects.contains(ask(1, new AskCheckpoint())), "after " + late);
-            givesChunk(donor, snapshot, late / 2);
+            sendsChunk(donor, snapshot, late / 2);
             effects = later();
         }
         assertTrue(effects.contains(ask(1, new AskCheckpoint())), effects::toString);

@@ -40,8 +40,11 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 
-/** Replicas on a work bench: messages arrive in order, disks are synced when nothing else is to be done, faults are made by hand. */
-final class Bench {
+/**
+ * A group of replicas in memory. Messages arrive in order, disks are synced when the group is idle, and the test
+ * injects faults.
+ */
+final class InMemoryGroup {
     static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(2, 4)
             .withDeferralBytesMax(0)
@@ -61,11 +64,11 @@ final class Bench {
     private final Membership membership;
     private final EnvelopeCheck check;
     private final ArrayDeque<Runnable> todo = new ArrayDeque<>();
-    private final List<Seat> seats = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
     private final ArrayDeque<Arrival> onTheirWay = new ArrayDeque<>();
-    /** Of each message. */
+    /** The delay of each message. */
     long delayMicros;
-    /** What else the service keeps, and nobody changes. */
+    /** Constant data that the service keeps besides its counter. */
     String ballast = "";
 
     private long nowMicros = 1;
@@ -74,11 +77,11 @@ final class Bench {
 
     private record Arrival(long atMicros, Runnable what) {}
 
-    Bench(int size) {
+    InMemoryGroup(int size) {
         this(size, SETTINGS);
     }
 
-    Bench(int size, OrderSettings settings) {
+    InMemoryGroup(int size, OrderSettings settings) {
         this.settings = settings;
         replicas = IntStream.range(0, size)
                 .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
@@ -89,19 +92,19 @@ final class Bench {
         membership = new Membership(genesis.groupId(), 0, genesis.replicas(), Ed25519.fastest());
         check = new EnvelopeCheck(genesis.groupId(), Ed25519.fastest());
         for (int number = 0; number < size; number++) {
-            seats.add(new Seat(number));
+            nodes.add(new Node(number));
         }
     }
 
-    Seat replicaId(int number) {
-        return seats.get(number);
+    Node replica(int number) {
+        return nodes.get(number);
     }
 
     Membership membership() {
         return membership;
     }
 
-    Identity replica(int number) {
+    Identity identity(int number) {
         return replicas.get(number);
     }
 
@@ -109,8 +112,8 @@ final class Bench {
         return nowMicros;
     }
 
-    /** A service that counts, at some replica perhaps wrongly. */
-    private BatchExecutor newHost(Seat at) {
+    /** A counter service, which a test can make miscount at one replica. */
+    private BatchExecutor newHost(Node at) {
         Mount counter = new Mount(TAG, "counter", space -> {
             space.cell("ballast", Codec.STRING, ballast);
             ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
@@ -119,7 +122,7 @@ final class Bench {
                     return Reply.done(LONG_RESULT);
                 }
                 count.set(count.get() + (at.miscounts ? 2 : 1));
-                // beside a ballast of other length each time, as most states are
+                // The ballast has another length each time, as in most states.
                 return Reply.done(count.get() + "!".repeat(ballast.isEmpty() ? 0 : (int) (count.get() % 7)));
             };
         });
@@ -127,7 +130,7 @@ final class Bench {
         return new BatchExecutor(genesis, check, List.of(counter), rules);
     }
 
-    /** A client asks all who run for so many operations, each by itself. */
+    /** A client sends this number of operations to all running replicas, each in its own envelope. */
     void ask(int count) {
         for (int i = 0; i < count; i++) {
             operations++;
@@ -137,7 +140,10 @@ final class Bench {
         }
     }
 
-    /** Of its first operations; a long answer takes as much as the answer to an envelope may. */
+    /**
+     * An envelope with a client's first operations. A long answer has the largest size that an envelope's answer may
+     * have.
+     */
     ByteString envelope(Identity who, boolean isLong) {
         List<RequestedOperation> operations = isLong
                 ? Collections.nCopies(
@@ -146,17 +152,17 @@ final class Bench {
         return new EnvelopeSigner(genesis.groupId(), who).sign(1, 1, operations);
     }
 
-    /** One operation; its client awaits all before it, too. */
+    /** An envelope with one operation. Its client also awaits all earlier ones. */
     ByteString envelope(Identity who, long operation) {
         return new EnvelopeSigner(genesis.groupId(), who)
                 .sign(operation, 1, List.of(new RequestedOperation(TAG, ByteString.copyFromUtf8("more"))));
     }
 
-    /** To all who run. */
+    /** Submits the envelope to all running replicas. */
     void submit(ByteString envelope) {
-        for (Seat replicaId : seats) {
-            if (!replicaId.isCutOff) {
-                todo.add(() -> replicaId.node.ifPresent(node -> node.submit(envelope, nowMicros)));
+        for (Node replica : nodes) {
+            if (!replica.isCutOff) {
+                todo.add(() -> replica.node.ifPresent(node -> node.submit(envelope, nowMicros)));
             }
         }
     }
@@ -170,18 +176,18 @@ final class Bench {
         }
     }
 
-    /** All messages arrive, and all that was written gets to the disks. */
+    /** Delivers all messages, and syncs all disks. */
     void settle() {
         boolean isBusy = true;
         while (isBusy) {
             isBusy = !todo.isEmpty();
             while (!todo.isEmpty()) {
                 todo.remove().run();
-                seats.forEach(replicaId -> replicaId.node.ifPresent(node -> node.settle(nowMicros)));
+                nodes.forEach(replica -> replica.node.ifPresent(node -> node.settle(nowMicros)));
             }
-            for (Seat replicaId : seats) {
-                isBusy |= replicaId.syncIfAsked();
-                isBusy |= replicaId.worksOn();
+            for (Node replica : nodes) {
+                isBusy |= replica.syncIfAsked();
+                isBusy |= replica.worksOn();
             }
         }
     }
@@ -194,12 +200,12 @@ final class Bench {
         }
     }
 
-    /** So much time passes, and nobody notices. */
+    /** Advances the clock without running any replica. */
     void standStill(long micros) {
         nowMicros += micros;
     }
 
-    /** So much time passes, in steps. */
+    /** Advances the clock in steps, and runs the replicas. */
     void pass(long micros) {
         long until = nowMicros + micros;
         while (nowMicros < until) {
@@ -207,18 +213,15 @@ final class Bench {
             while (!onTheirWay.isEmpty() && onTheirWay.element().atMicros() <= nowMicros) {
                 todo.add(onTheirWay.remove().what());
             }
-            for (Seat replicaId : seats) {
-                replicaId
-                        .node
-                        .filter(node -> node.nextWakeMicros() <= nowMicros)
-                        .ifPresent(node -> node.tick(nowMicros));
+            for (Node replica : nodes) {
+                replica.node.filter(node -> node.nextWakeMicros() <= nowMicros).ifPresent(node -> node.tick(nowMicros));
             }
             settle();
         }
     }
 
-    /** One replica and what it did. */
-    final class Seat implements ReplicaIo {
+    /** One replica, with a record of its effects. */
+    final class Node implements ReplicaIo {
         final int number;
         TestStorage disk = new TestStorage();
         Optional<ReplicaNode> node = Optional.empty();
@@ -226,20 +229,20 @@ final class Bench {
         final List<Long> diverged = new ArrayList<>();
         final List<Long> stable = new ArrayList<>();
         final TreeSet<Integer> suspects = new TreeSet<>();
-        final List<Message> said = new ArrayList<>();
+        final List<Message> sent = new ArrayList<>();
         final List<Long> executed = new ArrayList<>();
         int rejoins;
         boolean isCutOff;
         boolean miscounts;
         Optional<Long> asked = Optional.empty();
 
-        private Seat(int number) {
+        private Node(int number) {
             this.number = number;
             FirstBoot.init(disk);
             disk.sync();
         }
 
-        /** It does what can wait until nothing else happens. */
+        /** Reports an empty inbox to the replica. */
         private boolean worksOn() {
             boolean isDue = node.filter(running -> running.nextWakeMicros() <= nowMicros)
                     .isPresent();
@@ -253,7 +256,7 @@ final class Bench {
             return node.orElseThrow();
         }
 
-        ReplicaConfig parts() {
+        ReplicaConfig config() {
             return new ReplicaConfig(
                     new Replica(membership, number, replicas.get(number)),
                     settings,
@@ -267,25 +270,25 @@ final class Bench {
             return new LogSettings(owner, 0x5eed_0000_0000L + starts, SEGMENT_BYTES);
         }
 
-        /** What it would start with; changes the disk as a start does. */
+        /** The boot from the present disk. This changes the disk as a start does. */
         Optional<Boot> read(Durability durability) {
             starts++;
-            return Boot.from(disk, log(), durability, parts(), nonce());
+            return Boot.from(disk, log(), durability, config(), nonce());
         }
 
-        /** Of the incarnation that begins at the latest start, if one has begun. */
+        /** The nonce of the incarnation that began at the latest start, if one began. */
         Digest nonce() {
             return Digest.hasher().add(number).add(starts).digest();
         }
 
         void start(Durability durability) {
             Boot start = read(durability).orElseThrow();
-            node = Optional.of(new ReplicaNode(parts(), this, start));
+            node = Optional.of(new ReplicaNode(config(), this, start));
             node().start(nowMicros);
             settle();
         }
 
-        /** The power fails; of what was not synced so many percent are left. */
+        /** Cuts the power. The given percentage of the unsynced bytes survives. */
         void crash(int percent) {
             node = Optional.empty();
             asked = Optional.empty();
@@ -311,21 +314,21 @@ final class Bench {
         }
 
         private boolean isHeard(int to) {
-            return !isCutOff && !seats.get(to).isCutOff;
+            return !isCutOff && !nodes.get(to).isCutOff;
         }
 
         @Override
         public void send(int to, Message message) {
-            said.add(message);
+            sent.add(message);
             if (isHeard(to)) {
-                arrives(() -> seats.get(to).node.ifPresent(other -> other.receive(number, message, nowMicros)));
+                arrives(() -> nodes.get(to).node.ifPresent(other -> other.receive(number, message, nowMicros)));
             }
         }
 
         @Override
         public void send(int to, TransferMessage message) {
             if (isHeard(to)) {
-                arrives(() -> seats.get(to).node.ifPresent(other -> other.receive(number, message, nowMicros)));
+                arrives(() -> nodes.get(to).node.ifPresent(other -> other.receive(number, message, nowMicros)));
             }
         }
 

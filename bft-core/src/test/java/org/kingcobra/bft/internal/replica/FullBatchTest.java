@@ -19,45 +19,45 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
-/** Clients whose operations find no room behind the long answers to others. */
+/** Clients whose operations do not fit into a batch after the long answers to others. */
 @Tag("full")
-class RoomInBatchesTest {
+class FullBatchTest {
     private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(2, 64)
             .withBatchesUpTo(64, 1 << 16)
             .withPendingEnvelopesMax(64)
             .withTimersMicros(500_000, 50_000, 200_000);
-    /** So many of these answers leave no room for another. */
+    /** This number of long answers fills a batch. */
     private static final int FULL = Limits.BATCH_ANSWER_BYTES_MAX / Limits.ENVELOPE_RESULT_BYTES_MAX;
 
     private final Identity victim = Identities.wellKnown("victim");
-    private final Bench bench = new Bench(4, SETTINGS);
-    private final ByteString asked = bench.envelope(victim, false);
+    private final InMemoryGroup group = new InMemoryGroup(4, SETTINGS);
+    private final ByteString asked = group.envelope(victim, false);
 
     private List<ByteString> filler(int from, int to) {
         return IntStream.range(from, to)
-                .mapToObj(i -> bench.envelope(Identities.wellKnown("filler " + i), true))
+                .mapToObj(i -> group.envelope(Identities.wellKnown("filler " + i), true))
                 .toList();
     }
 
     private void start(int from) {
         for (int replicaId = from; replicaId < 4; replicaId++) {
-            bench.replicaId(replicaId).start(Durability.MEMORY);
+            group.replica(replicaId).start(Durability.MEMORY);
         }
     }
 
-    /** The faulty leader shows signs of life, so that only the leader timeout can end its regency. */
+    /** The faulty leader answers PINGs, so that only the leader timeout can end its regency. */
     private void answerPingsFor(long micros) {
-        for (long until = bench.nowMicros() + micros; bench.nowMicros() < until; ) {
-            bench.pass(1);
+        for (long until = group.nowMicros() + micros; group.nowMicros() < until; ) {
+            group.pass(1);
             for (int replicaId = 1; replicaId < 4; replicaId++) {
-                bench.replicaId(replicaId).node().receive(0, new Message.Pong(), bench.nowMicros());
+                group.replica(replicaId).node().receive(0, new Message.Pong(), group.nowMicros());
             }
         }
     }
 
     private boolean isServed(int replicaId) {
-        return bench.replicaId(replicaId).node().host().firstFreeOperation(victim.id()) == 2;
+        return group.replica(replicaId).node().host().firstFreeOperation(victim.id()) == 2;
     }
 
     private void propose(long sequence, List<ByteString> filler) {
@@ -65,61 +65,61 @@ class RoomInBatchesTest {
         envelopes.add(asked);
         Batch batch = Batch.of(envelopes);
         Message proposal = new Message.Propose(
-                bench.membership()
-                        .sign(0, bench.replica(0), SignedKind.PROPOSE, new Slot(0, 0, sequence), batch.digest()),
+                group.membership()
+                        .sign(0, group.identity(0), SignedKind.PROPOSE, new Slot(0, 0, sequence), batch.digest()),
                 batch);
         for (int replicaId = 1; replicaId < 4; replicaId++) {
-            bench.replicaId(replicaId).node().receive(0, proposal, bench.nowMicros());
+            group.replica(replicaId).node().receive(0, proposal, group.nowMicros());
         }
-        bench.settleWithLastVoteWaits();
+        group.settleWithLastVoteWaits();
     }
 
     @Test
-    void aLeaderThatHasAClientOrderedWhereThereIsNoRoomIsLate() {
+    void aLeaderThatOrdersAClientOnlyInFullBatchesIsLate() {
         start(1);
-        bench.submit(asked);
-        bench.settle();
+        group.submit(asked);
+        group.settle();
         propose(1, filler(0, FULL));
         answerPingsFor(SETTINGS.leaderTimeoutMicros() / 2);
         propose(2, filler(FULL, 2 * FULL));
         for (int replicaId = 1; replicaId < 4; replicaId++) {
-            assertEquals(2, bench.replicaId(replicaId).sequence());
+            assertEquals(2, group.replica(replicaId).sequence());
             assertEquals(
                     1,
-                    bench.replicaId(replicaId).node().holdings().pendingEnvelopes(),
+                    group.replica(replicaId).node().holdings().pendingEnvelopes(),
                     "it was ordered twice, and waits");
         }
         assertTrue(!isServed(1));
         answerPingsFor(SETTINGS.leaderTimeoutMicros());
         for (int replicaId = 1; replicaId < 4; replicaId++) {
-            assertEquals(new Slot(0, 1, 0), bench.replicaId(replicaId).node().regency());
-            assertTrue(isServed(replicaId), bench.replicaId(replicaId).node()::toString);
-            assertEquals(0, bench.replicaId(replicaId).node().holdings().pendingEnvelopes());
+            assertEquals(new Slot(0, 1, 0), group.replica(replicaId).node().regency());
+            assertTrue(isServed(replicaId), group.replica(replicaId).node()::toString);
+            assertEquals(0, group.replica(replicaId).node().holdings().pendingEnvelopes());
         }
     }
 
     @Test
-    void theNextLeaderBeginsItsNextBatchWithWhatFoundNoRoom() {
+    void theNextLeaderBeginsItsBatchWithTheUnfinishedEnvelope() {
         start(1);
-        filler(1, 2 * FULL).forEach(bench::submit);
-        bench.submit(asked);
-        bench.pass(2 * SETTINGS.leaderTimeoutMicros());
+        filler(1, 2 * FULL).forEach(group::submit);
+        group.submit(asked);
+        group.pass(2 * SETTINGS.leaderTimeoutMicros());
         for (int replicaId = 1; replicaId < 4; replicaId++) {
-            assertEquals(new Slot(0, 1, 0), bench.replicaId(replicaId).node().regency());
-            assertTrue(isServed(replicaId), bench.replicaId(replicaId).node()::toString);
+            assertEquals(new Slot(0, 1, 0), group.replica(replicaId).node().regency());
+            assertTrue(isServed(replicaId), group.replica(replicaId).node()::toString);
         }
     }
 
     @Test
-    void nobodySuspectsACorrectLeaderWhoseBatchHadNoRoom() {
+    void aCorrectLeaderIsNotSuspectedForAFullBatch() {
         start(0);
-        filler(1, 2 * FULL).forEach(bench::submit);
-        bench.submit(asked);
-        bench.pass(2 * SETTINGS.leaderTimeoutMicros());
+        filler(1, 2 * FULL).forEach(group::submit);
+        group.submit(asked);
+        group.pass(2 * SETTINGS.leaderTimeoutMicros());
         for (int replicaId = 0; replicaId < 4; replicaId++) {
-            assertEquals(new Slot(0, 0, 0), bench.replicaId(replicaId).node().regency());
-            assertTrue(isServed(replicaId), bench.replicaId(replicaId).node()::toString);
-            assertEquals(0, bench.replicaId(replicaId).node().holdings().pendingEnvelopes());
+            assertEquals(new Slot(0, 0, 0), group.replica(replicaId).node().regency());
+            assertTrue(isServed(replicaId), group.replica(replicaId).node()::toString);
+            assertEquals(0, group.replica(replicaId).node().holdings().pendingEnvelopes());
         }
     }
 }
