@@ -19,6 +19,7 @@
 
     <modules>
         <module>bft-core</module>
+        <module>bft-core/bftsmart</module>
         <module>brooks-iyengar</module>
         <module>mac-state</module>
         <module>mac-state/economy</module>
@@ -117,6 +118,11 @@
             <dependency>
                 <groupId>org.kingcobra</groupId>
                 <artifactId>bft-core</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
+                <artifactId>bft-bftsmart</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -62,18 +62,10 @@
             <groupId>org.openjdk.jmh</groupId>
             <artifactId>jmh-core</artifactId>
         </dependency>
-        <!-- the second engine, and the peer of the benchmark -->
+        <!-- the second engine; its artifact is also the peer of the benchmark -->
         <dependency>
-            <groupId>com.jd.blockchain</groupId>
-            <artifactId>bft-smart</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>commons-codec</groupId>
-            <artifactId>commons-codec</artifactId>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>bft-bftsmart</artifactId>
         </dependency>
         <dependency>
             <groupId>org.slf4j</groupId>

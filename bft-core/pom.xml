@@ -55,23 +55,6 @@
             <classifier>linux-x86_64</classifier>
             <optional>true</optional>
         </dependency>
-        <!-- the second engine, bftsmart: a project that wants it names these three -->
-        <dependency>
-            <groupId>com.jd.blockchain</groupId>
-            <artifactId>bft-smart</artifactId>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
-            <!-- of Netty 4.1 and 4.2 alike, so that a platform of either can choose the version -->
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec</artifactId>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
-            <groupId>commons-codec</groupId>
-            <artifactId>commons-codec</artifactId>
-            <optional>true</optional>
-        </dependency>
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-core</artifactId>

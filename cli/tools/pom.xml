@@ -27,6 +27,10 @@
         </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
+            <artifactId>bft-bftsmart</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
             <artifactId>mac-economy</artifactId>
         </dependency>
         <dependency>

@@ -44,7 +44,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.Packet;
 import org.kingcobra.bft.internal.net.TlsCredential;
-import org.kingcobra.bft.internal.runtime.LinkCodec;
+import org.kingcobra.bft.internal.remote.LinkCodec;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;

@@ -25,7 +25,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.runtime.GroupLauncher;
+import org.kingcobra.bft.internal.embedded.GroupLauncher;
 import org.kingcobra.bft.model.Identity;
 
 /** A group of this or another build of the library, with the options that a user gets by default. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
-import org.kingcobra.bft.internal.runtime.Soak;
+import org.kingcobra.bft.internal.embedded.Soak;
 
 /** All attacks of strangers and links in turn, under load. What the process holds must not grow from round to round. */
 @Tag("nightly")

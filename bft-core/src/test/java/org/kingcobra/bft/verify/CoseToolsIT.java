@@ -24,7 +24,7 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.client.Replies;
-import org.kingcobra.bft.internal.runtime.Chronicle;
+import org.kingcobra.bft.internal.contract.Chronicle;
 
 /** Runs docs/examples/receipts/count-signers.mjs, which checks receipts with {@code @transmute/cose} and none of our code. */
 @EnabledIfSystemProperty(

@@ -31,7 +31,6 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;

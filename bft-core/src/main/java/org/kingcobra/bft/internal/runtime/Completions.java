@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.runtime;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ObjIntConsumer;
@@ -213,18 +212,6 @@ final class Completions {
         static Awaited of(RequestedOperation operation, boolean blocking) {
             long bytes = OVERHEAD_BYTES + operation.payload().size();
             return new Awaited(new CompletableFuture<>(), bytes, blocking);
-        }
-
-        /** Waits, and throws what a client is told rather than a wrapping of it. */
-        static Reply await(CompletableFuture<Reply> reply) throws InterruptedException {
-            try {
-                return reply.get();
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof ClientException told) {
-                    throw told;
-                }
-                throw new IllegalStateException("expected a ClientException", e);
-            }
         }
     }
 }

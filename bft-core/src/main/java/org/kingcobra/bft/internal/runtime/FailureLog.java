@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * Writes what one replica's services threw: a line each, with message and stack, and not more than a log can take. What all replicas of a
  * process meet alike is written by the first.
  */
-final class FailureLog {
-    static final Logger LOG = LoggerFactory.getLogger(FailureLog.class);
+public final class FailureLog {
+    public static final Logger LOG = LoggerFactory.getLogger(FailureLog.class);
 
     private record Met(Digest group, String service, String during, Class<?> thrown) {}
 
@@ -34,7 +34,7 @@ final class FailureLog {
     private long countedNanos;
     private long leftOut;
 
-    FailureLog(Digest group, int replica, Logger log) {
+    public FailureLog(Digest group, int replica, Logger log) {
         this.group = group;
         this.replica = replica;
         this.log = log;
@@ -45,7 +45,7 @@ final class FailureLog {
      *
      * @param nowNanos by a clock that never goes back
      */
-    synchronized int write(List<ServiceFailure> failures, long nowNanos) {
+    public synchronized int write(List<ServiceFailure> failures, long nowNanos) {
         int written = 0;
         for (ServiceFailure failure : failures) {
             if (!isFirst(failure)) {

@@ -12,7 +12,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 
 /** What a client needs of its group. */
-interface GroupAccess {
+public interface GroupAccess {
     Genesis genesis();
 
     /** The verified configurations. Clients ask at each reply, so a shell keeps the chain in a field. */

@@ -4,6 +4,7 @@ import static org.kingcobra.bft.internal.runtime.Workers.nowMicros;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -15,9 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +60,16 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.verify.ProofFile;
 
 /**
- * The client of any group: {@link ClientCore} with threads, a clock and futures. The driver guards the core.
+ * The client of any group: {@link ClientCore} with threads, a clock and futures. One lock guards the core, and effects are
+ * performed outside it.
  */
-final class GroupClient implements Client, ReplySink {
+public final class GroupClient implements Client, ReplySink {
     private static final long READ_TRY_MICROS = 125_000;
     /** A replica whose answer was lost cannot sign that batch again. A query can be ordered again instead. */
     private static final int QUERY_RECEIPT_TRIES = 3;
+
+    /** A larger reply would keep a replica's thread too long. */
+    private static final int INLINE_BYTES_MAX = 4 << 10;
 
     static final SecureRandom RANDOM = new SecureRandom();
 
@@ -69,7 +77,6 @@ final class GroupClient implements Client, ReplySink {
     private final ClientOptions options;
     private final Identity identity;
     private final Room room;
-    private final ClientDriver driver;
     private final Completions completions;
 
     private final ClientCore<Awaited> core;
@@ -81,6 +88,14 @@ final class GroupClient implements Client, ReplySink {
     private final Map<Awaited, CompletableFuture<Optional<ClientEffect.Attested<Awaited>>>> receipts =
             new ConcurrentHashMap<>();
 
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Processes the replicas' messages in order, on the worker threads. */
+    private final Executor mailbox;
+
+    private final AtomicLong mailedBytes = new AtomicLong();
+
+    private long wakeMicros = Long.MAX_VALUE;
     private boolean isConnected;
     private boolean lingering;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -94,7 +109,7 @@ final class GroupClient implements Client, ReplySink {
      * @param instance the id of its {@link ClientInstance}
      * @param firstNumber higher than any operation number that this instance has used in this group
      */
-    record Numbering(long instance, long firstNumber) {}
+    public record Numbering(long instance, long firstNumber) {}
 
     private enum Mode {
         COMMAND,
@@ -109,7 +124,7 @@ final class GroupClient implements Client, ReplySink {
      *
      * @param room for operations that are not answered
      */
-    GroupClient(GroupAccess group, ClientOptions options, Identity identity, Room room, Numbering numbering) {
+    public GroupClient(GroupAccess group, ClientOptions options, Identity identity, Room room, Numbering numbering) {
         this.group = group;
         this.options = options;
         this.identity = identity;
@@ -118,7 +133,7 @@ final class GroupClient implements Client, ReplySink {
         this.completions = new Completions(group, room);
         this.faults = new FaultLog(identity.id(), group, this::accuse);
         this.core = new ClientCore<>(new Io(), settings(), identity, numbering.instance(), numbering.firstNumber());
-        this.driver = new ClientDriver(core, group, this::perform);
+        this.mailbox = MoreExecutors.newSequentialExecutor(group.workers());
     }
 
     /** A replica's own commands go to all, so that replicas keep comparing each other's answers. */
@@ -183,11 +198,74 @@ final class GroupClient implements Client, ReplySink {
     }
 
     private void accuse(ReplicaFault fault) {
-        driver.act(() -> {
+        act(() -> {
             if (isConnected) {
                 core.accuse(fault, nowMicros());
             }
         });
+    }
+
+    /** Runs a step of the core under the lock, and performs its effects outside it. */
+    private void act(Runnable step) {
+        lock.lock();
+        try {
+            step.run();
+        } finally {
+            unlockAndPerform();
+        }
+    }
+
+    private <T> T actAndGet(Supplier<T> step) {
+        lock.lock();
+        try {
+            return step.get();
+        } finally {
+            unlockAndPerform();
+        }
+    }
+
+    private void unlockAndPerform() {
+        List<ClientEffect<Awaited>> effects;
+        try {
+            effects = core.takeEffects();
+            long wanted = core.nextShortWakeMicros();
+            if (wanted < wakeMicros) {
+                wakeMicros = wanted;
+                group.later(() -> act(() -> wake(wanted)), TimeUnit.MICROSECONDS.toNanos(wanted - nowMicros()));
+            }
+        } finally {
+            lock.unlock();
+        }
+        for (ClientEffect<Awaited> effect : effects) {
+            Workers.guarded(() -> perform(effect)); // One failure must not cost others their answers.
+        }
+    }
+
+    private void wake(long wanted) {
+        if (wanted == wakeMicros) {
+            wakeMicros = Long.MAX_VALUE;
+            core.tick(Math.max(wanted, nowMicros()));
+        }
+    }
+
+    /** Runs a step for a replica's message. For a lone call the delivering thread does it, which saves a hand-over. */
+    private void deliver(Runnable step, int bytes) {
+        if (bytes <= INLINE_BYTES_MAX && mailedBytes.get() == 0 && lock.tryLock()) {
+            try {
+                if (core.isLightlyLoaded()) {
+                    Workers.guarded(step);
+                    return;
+                }
+            } finally {
+                unlockAndPerform();
+            }
+        }
+        boolean isFull = mailedBytes.addAndGet(bytes) > group.pastBytesMax(); // Then the caller does the step.
+        Executor where = isFull ? Runnable::run : mailbox;
+        where.execute(() -> act(() -> {
+            mailedBytes.addAndGet(-bytes);
+            Workers.guarded(step);
+        }));
     }
 
     private void perform(ClientEffect<Awaited> effect) {
@@ -235,7 +313,7 @@ final class GroupClient implements Client, ReplySink {
         return group.genesis().groupId();
     }
 
-    ClientInstance instance() {
+    public ClientInstance instance() {
         return core.instance();
     }
 
@@ -245,8 +323,8 @@ final class GroupClient implements Client, ReplySink {
     }
 
     /** The group can be reached, and has reported a free operation number. The operations that have waited leave now. */
-    void connected() {
-        driver.act(() -> {
+    public void connected() {
+        act(() -> {
             isConnected = true;
             unsent.forEach((caller, waiting) -> add(waiting.operation(), waiting.mode(), caller));
             unsent.clear();
@@ -255,8 +333,8 @@ final class GroupClient implements Client, ReplySink {
     }
 
     /** Fails the operations that have waited at least this long for the first connection. */
-    void failUnsent(Duration waited, Supplier<ClientException> reason) {
-        List<Awaited> failed = driver.actAndGet(() -> takeUnsent(TimeUnit.MICROSECONDS.convert(waited)));
+    public void failUnsent(Duration waited, Supplier<ClientException> reason) {
+        List<Awaited> failed = actAndGet(() -> takeUnsent(TimeUnit.MICROSECONDS.convert(waited)));
         if (!failed.isEmpty()) {
             completions.fail(failed, reason.get());
         }
@@ -273,13 +351,13 @@ final class GroupClient implements Client, ReplySink {
     }
 
     /** Higher than any operation number that was used. */
-    long nextNumber() {
-        return driver.actAndGet(core::nextNumber);
+    public long nextNumber() {
+        return actAndGet(core::nextNumber);
     }
 
     @Override
     public boolean isGroupOverloaded() {
-        return driver.actAndGet(core::isOverloaded);
+        return actAndGet(core::isOverloaded);
     }
 
     @Override
@@ -301,7 +379,7 @@ final class GroupClient implements Client, ReplySink {
     private void start(RequestedOperation operation, Mode mode, Awaited caller) {
         group.payloadLimit().check(operation.payload());
         room.takeInTime(caller.bytes(), options.timeoutMillis());
-        driver.act(() -> {
+        act(() -> {
             if (end != null) {
                 room.give(caller.bytes());
                 throw end.get();
@@ -337,7 +415,7 @@ final class GroupClient implements Client, ReplySink {
             }
         } else if (!lingering) {
             lingering = true;
-            group.later(() -> driver.act(this::endLinger), TimeUnit.MICROSECONDS.toNanos(options.lingerMicros()));
+            group.later(() -> act(this::endLinger), TimeUnit.MICROSECONDS.toNanos(options.lingerMicros()));
         }
     }
 
@@ -386,7 +464,7 @@ final class GroupClient implements Client, ReplySink {
             reply = call(operation, Mode.RECEIPT, caller);
             awaitQuietly(gathered, waitMillis);
         } finally {
-            signers = driver.actAndGet(() -> core.endReceipt(caller));
+            signers = actAndGet(() -> core.endReceipt(caller));
             receipts.remove(caller);
         }
         ConfigurationChain chain = group.configurations();
@@ -397,6 +475,18 @@ final class GroupClient implements Client, ReplySink {
         }
         ProofFile file = ProofFile.of(ProofFile.Kind.RECEIPT, chain, attested.parts());
         return Receipt.of(attested.reply(), attested.sequence(), file.encode());
+    }
+
+    /** Waits for a reply. A failure is thrown as its {@link ClientException}, without a wrapper. */
+    public static Reply await(CompletableFuture<Reply> reply) throws InterruptedException {
+        try {
+            return reply.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof ClientException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException("expected a ClientException", e);
+        }
     }
 
     /** The caller reads the outcome from the future. An interrupt ends the wait, and stays set. */
@@ -420,7 +510,7 @@ final class GroupClient implements Client, ReplySink {
         }
         start(requested, mode, operation);
         try {
-            return Awaited.await(operation.reply());
+            return await(operation.reply());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return abandon(operation);
@@ -429,7 +519,7 @@ final class GroupClient implements Client, ReplySink {
 
     /** Nobody waits for the operation any more: says what may be concluded, unless it was answered at this moment. */
     private Reply abandon(Awaited caller) {
-        Optional<OperationId> operation = driver.actAndGet(() -> {
+        Optional<OperationId> operation = actAndGet(() -> {
             if (unsent.remove(caller) != null || core.withdraw(caller)) {
                 room.give(caller.bytes());
                 throw new NotSentException("interrupted before the operation left for ordering");
@@ -444,7 +534,7 @@ final class GroupClient implements Client, ReplySink {
 
     @Override
     public CompletableFuture<Reply> retry(OperationId operation) {
-        return driver.actAndGet(() -> {
+        return actAndGet(() -> {
             Optional<Reply> late = core.lateReply(operation);
             if (late.isPresent()) {
                 return Completions.completed(operation, late.get());
@@ -456,42 +546,42 @@ final class GroupClient implements Client, ReplySink {
 
     @Override
     public void receive(int replica, SignedReply reply) {
-        driver.deliver(
+        deliver(
                 () -> core.receive(replica, reply, nowMicros()),
                 1 + reply.getLeaf().size());
     }
 
     @Override
     public void notice(int replica, Notice notice) {
-        driver.deliver(
+        deliver(
                 () -> core.receive(replica, notice, nowMicros()),
-                notice instanceof Notice.Leader ? 1 : 1 + ClientDriver.INLINE_BYTES_MAX);
+                notice instanceof Notice.Leader ? 1 : 1 + INLINE_BYTES_MAX);
     }
 
     @Override
     public void linked(int replica) {
-        driver.deliver(() -> core.linked(replica), 1);
+        deliver(() -> core.linked(replica), 1);
     }
 
     /** The link to a replica has closed. */
-    void unlinked(int replica) {
-        group.workers().execute(() -> driver.act(() -> core.unlinked(replica)));
+    public void unlinked(int replica) {
+        group.workers().execute(() -> act(() -> core.unlinked(replica)));
     }
 
     @Override
     public void afterReplies(Runnable task) {
-        driver.afterReplies(task);
+        mailbox.execute(task);
     }
 
     /** Resends and gives up what is due. Returns whether it still awaits anything. Called by the group's timer. */
     boolean onTimer(long nowNanos) {
-        driver.act(() -> core.tick(TimeUnit.NANOSECONDS.toMicros(nowNanos)));
-        return driver.actAndGet(core::nextWakeMicros) != Long.MAX_VALUE;
+        act(() -> core.tick(TimeUnit.NANOSECONDS.toMicros(nowNanos)));
+        return actAndGet(core::nextWakeMicros) != Long.MAX_VALUE;
     }
 
     @Override
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        Subscription made = driver.actAndGet(() -> {
+        Subscription made = actAndGet(() -> {
             checkOpen();
             TopicSubscription subscription = new TopicSubscription(topic, listener, group, faults);
             subscriptions.add(subscription);
@@ -521,13 +611,13 @@ final class GroupClient implements Client, ReplySink {
     }
 
     /** As {@link #end}, after what replicas have said so far: some of it may be the last answers. */
-    void endSoon(Supplier<ClientException> reason) {
-        driver.afterReplies(() -> end(reason));
+    public void endSoon(Supplier<ClientException> reason) {
+        mailbox.execute(() -> end(reason));
     }
 
     /** Sends nothing any more, and tells everybody who waits why. */
     private void end(Supplier<ClientException> reason) {
-        List<Awaited> unanswered = driver.actAndGet(() -> {
+        List<Awaited> unanswered = actAndGet(() -> {
             end = reason;
             return ImmutableList.copyOf(Iterables.concat(takeUnsent(0), core.takeCallers()));
         });

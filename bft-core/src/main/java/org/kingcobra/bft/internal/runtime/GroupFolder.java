@@ -31,7 +31,6 @@ import org.kingcobra.bft.crypto.KeyFiles;
 import org.kingcobra.bft.crypto.KeyFiles.KeyFileException;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.LogOwner;
-import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.LogSalvage;
@@ -50,18 +49,18 @@ import org.kingcobra.bft.model.Identity;
  *
  * <p>{@code genesis} is written last. So where it is missing no replica was ever started, and the folder is set up anew.
  */
-record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
+public record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static final String GENESIS = "genesis";
     private static final String RULES = "rules";
 
     /** The files are protected by who may read them: whoever starts the group must be able to without being asked. */
     private static final char[] PASSWORD = "kingcobra".toCharArray();
 
-    GroupFolder {
+    public GroupFolder {
         identities = List.copyOf(identities);
     }
 
-    static Path replica(Path group, int replicaId) {
+    public static Path replica(Path group, int replicaId) {
         return group.resolve("replica-" + replicaId);
     }
 
@@ -75,7 +74,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
      * @param ifNew what it is to be if the folder holds none
      * @throws GroupStartException if the folder cannot be read or written, or holds a group of another size
      */
-    static GroupFolder open(Path folder, Genesis ifNew, List<Identity> identitiesIfNew, GroupOptions options) {
+    public static GroupFolder open(Path folder, Genesis ifNew, List<Identity> identitiesIfNew, GroupOptions options) {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
             throw new GroupStartException("expected a directory for the group, found a file: " + folder);
         }
@@ -101,7 +100,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
      * @return why each replica distrusts files that look intact: another's log holds a vote that its own lacks
      * @throws GroupStartException if more than f have lost votes
      */
-    Map<Integer, String> checkVotes(Durability durability) {
+    public Map<Integer, String> checkVotes(Durability durability) {
         Map<Integer, String> lost = new TreeMap<>();
         Map<Integer, Long> logged = new TreeMap<>();
         Map<Integer, Long> accepted = new TreeMap<>();
@@ -145,7 +144,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     }
 
     /** The record of the embedded group whose folder this is or lies in, if its files {@code genesis} and {@code rules} are intact. */
-    static Optional<GroupRecord> recordAround(Path path) {
+    public static Optional<GroupRecord> recordAround(Path path) {
         Path folder = Files.exists(path.resolve(GENESIS)) ? path : path.resolve("..");
         try {
             Genesis genesis = readGenesis(folder);
@@ -159,7 +158,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
      * The rules of the group's first start. They decide which operations a batch executes, so a replay of the log under
      * the rules of another heap would lose acknowledged commands.
      */
-    static ExecutionLimits rules(Path folder, EngineSettings settings) {
+    static GroupConfig.Rules rules(Path folder, EngineSettings settings) {
         GroupConfig.Rules rules = readRules(folder);
         EngineSettings first = new EngineSettings(
                 settings.leaderTimeoutMillis(),
@@ -172,7 +171,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
             throw new GroupStartException(
                     "expected the limits of the group's first start, " + first + ", got " + settings);
         }
-        return GroupRecord.hostRules(rules);
+        return rules;
     }
 
     private static GroupConfig.Rules readRules(Path folder) {
@@ -246,20 +245,11 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                 write(folder, own, () -> FirstBoot.init(own));
             }
         }
-        ExecutionLimits rules = SmartEngine.rulesForThisHeap(options, identities.size());
-        describe(
-                folder,
-                files,
-                genesis,
-                SmartEngine.groupRules(
-                        rules,
-                        options.settings().batchEnvelopesMax(),
-                        options.settings().envelopeBytesMax()),
-                identities);
+        describe(folder, files, genesis, ReplicaSetup.rulesForThisHeap(options, identities.size()), identities);
     }
 
     /** Makes a group of a folder whose replicas' folders are written already. */
-    static void describe(Path folder, GroupRecord group, List<Identity> identities) throws IOException {
+    public static void describe(Path folder, GroupRecord group, List<Identity> identities) throws IOException {
         try (FileStorage files = FileStorage.open(folder)) {
             describe(folder, files, group.genesis(), group.rules(), identities);
         } catch (KeyFileException e) {
@@ -283,7 +273,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         write(folder, files, () -> files.append(GENESIS, encode(genesis)));
     }
 
-    static boolean hasLog(Path replica) throws IOException {
+    public static boolean hasLog(Path replica) throws IOException {
         if (!Files.isDirectory(replica)) {
             return false;
         }
@@ -293,7 +283,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     }
 
     /** Returns when it is on disk. */
-    static void write(Path folder, FileStorage files, java.util.function.Supplier<Storage.Outcome> write)
+    public static void write(Path folder, FileStorage files, java.util.function.Supplier<Storage.Outcome> write)
             throws IOException {
         CompletableFuture<Boolean> synced = new CompletableFuture<>();
         Storage.Outcome outcome = write.get();
@@ -346,7 +336,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     }
 
     /** Writes a file atomically, and returns when it is on disk. */
-    static void replace(Path file, ByteString content) throws IOException {
+    public static void replace(Path file, ByteString content) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         Files.write(
                 draft,

@@ -14,14 +14,14 @@ import org.kingcobra.bft.model.Limits;
  *
  * @param heapBytes the most that the Java machine will use
  */
-record HeapShares(long heapBytes, int replicas) {
+public record HeapShares(long heapBytes, int replicas) {
     /** What a group takes before its first operation, and some room for the collector. */
     private static final long BASE_BYTES = 48L << 20;
 
     private static final long PAYLOAD_BYTES_MIN = 64L << 10;
 
     /** The largest payload of one operation, and why no larger one is possible. */
-    record PayloadLimit(int bytes, String reason) {
+    public record PayloadLimit(int bytes, String reason) {
         void check(ByteString payload) {
             checkArgument(
                     payload.size() <= bytes,
@@ -32,7 +32,7 @@ record HeapShares(long heapBytes, int replicas) {
         }
     }
 
-    static HeapShares ofThisMachine(int replicas) {
+    public static HeapShares ofThisMachine(int replicas) {
         return new HeapShares(Runtime.getRuntime().maxMemory(), replicas);
     }
 
@@ -49,27 +49,27 @@ record HeapShares(long heapBytes, int replicas) {
     }
 
     /** Operations that were submitted and are not answered, of all clients together. */
-    long operations() {
+    public long operations() {
         return heapBytes / 32 / replicas;
     }
 
     /** Verified envelopes that are not ordered yet, at one replica. */
-    long verified() {
+    public long verified() {
         return heapBytes / 16 / replicas;
     }
 
     /** Unsent and partly received frames of one replica, or of all remote clients. A few of the largest always fit. */
-    long frames() {
+    public long frames() {
         return Math.max(BASE_BYTES, heapBytes / 8);
     }
 
     /** Envelopes that were answered or given up, of one client of so many. */
-    long past(int clients) {
+    public long past(int clients) {
         return heapBytes / 32 / Math.max(1, clients);
     }
 
     /** Events that wait for a listener, and as much for events that wait for further copies, of one subscription of so many. */
-    long events(int subscriptions) {
+    public long events(int subscriptions) {
         return heapBytes / 32 / Math.max(1, subscriptions);
     }
 
@@ -77,12 +77,12 @@ record HeapShares(long heapBytes, int replicas) {
      * How many bytes the unanswered operations of a group's clients may take together. Where there is no room a caller waits, first come
      * first served. What is larger than the whole goes alone.
      */
-    static final class Room {
+    public static final class Room {
         private final long capacity;
         private final ArrayDeque<Object> waiting = new ArrayDeque<>();
         private long taken;
 
-        Room(long capacity) {
+        public Room(long capacity) {
             this.capacity = capacity;
         }
 

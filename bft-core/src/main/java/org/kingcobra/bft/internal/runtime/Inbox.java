@@ -22,9 +22,9 @@ import org.kingcobra.bft.model.Limits;
  * <p>A turn takes a bounded share of each queue, so a peer's message overtakes the backlog of every other sender. Within
  * a turn the order of arrival stays. So a proposal by digests still follows the requests that it names.
  */
-final class Inbox {
+public final class Inbox {
     /** Something that is to happen to a replica. */
-    sealed interface Input {
+    public sealed interface Input {
         /** Its queue: a peer's seat, {@link #CLIENTS} or {@link #OWN}. */
         int from();
 
@@ -52,7 +52,7 @@ final class Inbox {
         /** An envelope, or what a client sends in place of one. */
         record Request(int from, ByteString bytes, Sender sender) implements Input {
             /** From a client in this process. */
-            Request(ByteString bytes) {
+            public Request(ByteString bytes) {
                 this(CLIENTS, bytes, Sender.LOCAL);
             }
         }
@@ -67,7 +67,7 @@ final class Inbox {
     }
 
     /** The connection on which a request came. The replica's thread calls it. */
-    interface Sender {
+    public interface Sender {
         Sender LOCAL = () -> {};
 
         /** Its request had an invalid signature. */
@@ -80,10 +80,10 @@ final class Inbox {
     }
 
     /** The queue of all clients. */
-    static final int CLIENTS = -1;
+    public static final int CLIENTS = -1;
 
     /** The queue of the replica itself, such as for a confirmation of its disk. A turn takes all of it. */
-    static final int OWN = -2;
+    public static final int OWN = -2;
 
     /** The inputs of one peer in a turn. The clients get no more while a peer has a backlog. */
     static final int PEER_SHARE = 64;

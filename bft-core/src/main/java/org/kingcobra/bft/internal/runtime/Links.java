@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.embedded.GroupLauncher;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -22,6 +23,15 @@ public interface Links {
         STATE
     }
 
+    /** Drops all messages to replicas, and delivers those to clients. It serves an engine that has links of its own. */
+    Links TO_CLIENTS_ONLY = new Links() {
+        @Override
+        public void send(int from, int to, Topic topic, ByteString message) {}
+
+        @Override
+        public void request(int to, ByteString envelope) {}
+    };
+
     /** A message of one replica to another. */
     void send(int from, int to, Topic topic, ByteString message);
 
@@ -29,7 +39,9 @@ public interface Links {
     void request(int to, ByteString envelope);
 
     /** What a replica answers, or tells a subscriber. */
-    void answer(int from, SignedReply reply, Consumer<SignedReply> client);
+    default void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
+        client.accept(reply);
+    }
 
     /** An unsigned message of a replica to a client. */
     default void notice(int from, Notice notice, Consumer<Notice> client) {

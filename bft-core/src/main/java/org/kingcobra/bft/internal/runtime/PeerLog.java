@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What one replica has against its peers: proofs, and reasons for refused messages. No peer can flood the log. */
-final class PeerLog {
+public final class PeerLog {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
     private static final String REFUSED = "replica {} refused a message of replica {}: {}";
 
@@ -34,7 +34,7 @@ final class PeerLog {
     }
 
     /** Warns once for each peer and suspicious reason. */
-    void refused(int peer, Refusal reason) {
+    public void refused(int peer, Refusal reason) {
         if (reason.isSuspicious()) {
             monitor.note(peer, Conduct.INVALID_MESSAGE);
         }
@@ -51,7 +51,7 @@ final class PeerLog {
     }
 
     /** Keeps the first proof against each key. */
-    void report(Evidence evidence, Membership membership) {
+    public void report(Evidence evidence, Membership membership) {
         ReplicaFault fault = fault(evidence, MessageCodec.encode(evidence, membership));
         monitor.note(fault.replica(), Conduct.PROOF);
         if (proofs.putIfAbsent(evidence.accusedKey(membership.chain()), fault) == null) {
@@ -59,16 +59,16 @@ final class PeerLog {
         }
     }
 
-    List<ReplicaFault> proofs() {
+    public List<ReplicaFault> proofs() {
         return List.copyOf(proofs.values());
     }
 
-    static ReplicaFault fault(Evidence evidence, ByteString encoded) {
+    public static ReplicaFault fault(Evidence evidence, ByteString encoded) {
         return new ReplicaFault(BatchValidation.kindOf(evidence), evidence.accused(), encoded);
     }
 
     /** The key that one of these proofs is against. Its seat may have had several. */
-    static Optional<ClientId> accused(ReplicaFault proof, ConfigurationChain chain) {
+    public static Optional<ClientId> accused(ReplicaFault proof, ConfigurationChain chain) {
         return MessageCodec.decodeEvidence(proof.evidence()).flatMap(evidence -> evidence.accusedKey(chain));
     }
 }

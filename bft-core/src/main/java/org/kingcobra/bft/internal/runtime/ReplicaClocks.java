@@ -16,7 +16,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.StateTime;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle.StateTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Lets every running replica submit readings of its clock, as its own client (docs/PROTOCOL.md, rule 12). Agreed time never goes
  * back, so a reading that is far ahead of it is withheld until the operator confirms the date.
  */
-final class ReplicaClocks {
+public final class ReplicaClocks {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaClocks.class);
 
     /** An idle group reads its clocks this many periods apart. */
@@ -43,7 +43,7 @@ final class ReplicaClocks {
         BEHIND
     }
 
-    private final List<? extends ReplicaShell> replicas;
+    private final List<? extends ReplicaHandle> replicas;
     private final LongSupplier clock;
     private final long periodNanos;
     private final long confirmedMicros;
@@ -51,16 +51,10 @@ final class ReplicaClocks {
     private Standing standing = Standing.PLAUSIBLE;
     private String problem = "";
     private volatile boolean isReplaying;
-    private List<CompletableFuture<Reply>> lastTold = List.of();
-    private long lastToldNanos = System.nanoTime();
+    private List<CompletableFuture<Reply>> lastReport = List.of();
+    private long lastReportNanos = System.nanoTime();
 
-    ReplicaClocks(EmbeddedGroup group, List<? extends ReplicaShell> replicas, GroupOptions options) {
-        this(replicas, options);
-        replicas.forEach(replica -> replica.attach(group.attachReplica(replica.replies.identity())));
-    }
-
-    /** For replicas that have their clients already. */
-    ReplicaClocks(List<? extends ReplicaShell> replicas, GroupOptions options) {
+    public ReplicaClocks(List<? extends ReplicaHandle> replicas, GroupOptions options) {
         this.replicas = replicas;
         this.clock = options.clock();
         this.confirmedMicros = options.settings().confirmedEpochMicros();
@@ -72,9 +66,9 @@ final class ReplicaClocks {
      * Tells the time once a period while there is work, and every so many periods while there is none; not while earlier readings are
      * under way. The group may be closing or stopping at the same time: then nobody is left whom it concerns.
      */
-    void onTimer(long nowNanos) {
-        boolean isUnderWay = !lastTold.stream().allMatch(CompletableFuture::isDone);
-        if (periodNanos == 0 || nowNanos - lastToldNanos < periodNanos) {
+    public void onTimer(long nowNanos) {
+        boolean isUnderWay = !lastReport.stream().allMatch(CompletableFuture::isDone);
+        if (periodNanos == 0 || nowNanos - lastReportNanos < periodNanos) {
             return;
         }
         if (isUnderWay) {
@@ -82,17 +76,17 @@ final class ReplicaClocks {
             return;
         }
         boolean worked = false;
-        for (ReplicaShell replica : replicas) {
-            worked |= replica.workedSinceAsked();
+        for (ReplicaHandle replica : replicas) {
+            worked |= replica.pollClientActivity();
         }
-        if (worked || isReplaying || nowNanos - lastToldNanos >= periodNanos * IDLE_PERIODS) {
-            lastToldNanos = nowNanos;
-            tellNowUnlessClosed();
+        if (worked || isReplaying || nowNanos - lastReportNanos >= periodNanos * IDLE_PERIODS) {
+            lastReportNanos = nowNanos;
+            reportNowUnlessClosed();
         }
     }
 
     /** Starts the timer, unless the clock is manual. It may block, because it reads the program's clock. */
-    void runOn(Workers workers) {
+    public void runOn(Workers workers) {
         if (periodNanos > 0) {
             workers.every(
                     () -> onTimer(System.nanoTime()),
@@ -100,38 +94,38 @@ final class ReplicaClocks {
         }
     }
 
-    void tellNowUnlessClosed() {
+    public void reportNowUnlessClosed() {
         try {
-            lastTold = tellNow();
+            lastReport = reportNow();
         } catch (GroupClosedException | GroupStoppedException e) {
             LOG.debug("the group ended while its replicas were to tell the time");
         }
     }
 
-    List<CompletableFuture<Reply>> tellNow() {
+    public List<CompletableFuture<Reply>> reportNow() {
         ByteString reading = CoreCommands.clockReading(readClock());
         return replicas.stream()
-                .filter(ReplicaShell::isRunning)
+                .filter(ReplicaHandle::isRunning)
                 .map(replica -> replica.submitAsReplica(reading))
                 .toList();
     }
 
     /** Whether the last reading could not be judged yet, so that it must be repeated. */
-    boolean isReplaying() {
+    public boolean isReplaying() {
         return isReplaying;
     }
 
     /** Throws an {@link IllegalStateException} that says what to do, if the last reading was withheld. */
-    synchronized void checkNotWithheld() {
+    public synchronized void checkNotWithheld() {
         checkState(standing != Standing.WITHHELD, problem);
     }
 
     /** The reading to report. In place of a withheld one it is a known time, which also replaces an earlier wrong report. */
     private long readClock() {
         long loggedSequence =
-                replicas.stream().mapToLong(ReplicaShell::executed).max().orElse(0);
+                replicas.stream().mapToLong(ReplicaHandle::executed).max().orElse(0);
         StateTime newest = replicas.stream()
-                .map(ReplicaShell::stateTime)
+                .map(ReplicaHandle::stateTime)
                 .max(Comparator.comparingLong(StateTime::sequence))
                 .orElseThrow();
         long agreedMicros = newest.agreedMicros();

@@ -33,9 +33,9 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.state.ArchiveStore;
 
 /** Where one replica keeps what outlives its crashes: in its folder, or in memory. Open from one start to the next stop. */
-final class ReplicaDisk {
+public final class ReplicaDisk {
     /** What the replica writes, and the newest format that it reads. */
-    final FormatVersion format;
+    public final FormatVersion format;
 
     private final Optional<Path> folder;
     private final Durability durability;
@@ -75,7 +75,7 @@ final class ReplicaDisk {
     }
 
     /** The reason for distrust if a certificate holds a vote of this replica that its files lack. */
-    static String forgotten(Certificate certificate) {
+    public static String forgotten(Certificate certificate) {
         return "it has voted on batch " + certificate.sequence()
                 + ", and its files lack that vote: they are an old copy, or have lost their end";
     }
@@ -100,7 +100,7 @@ final class ReplicaDisk {
     }
 
     /** The newest certificate with each replica's signature, among the files of this history that were set aside. */
-    Map<Integer, Certificate> setAsideCertificates(LogOwner owner) throws IOException {
+    public Map<Integer, Certificate> setAsideCertificates(LogOwner owner) throws IOException {
         Map<Integer, Certificate> newest = new TreeMap<>();
         for (Path aside : SetAsideFolder.in(folder.orElseThrow())) {
             new LogSalvage(new ReadOnlyStorage(aside)).addNewestBySigner(owner.encode(), newest);

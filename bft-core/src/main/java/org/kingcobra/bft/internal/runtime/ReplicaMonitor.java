@@ -15,13 +15,13 @@ import java.util.logging.Level;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.ReplicaMetrics;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.StateTime;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle.StateTime;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /** Counts what passes the replica's loop, and derives its health. The loop's thread writes; any thread reads. */
 @SuppressWarnings("EnumOrdinal") // indexes into arrays that never leave this class
-final class ReplicaMonitor implements ReplicaMetrics {
-    private static final Logger LOG = LoggerFactory.getLogger(SmartReplica.class);
+public final class ReplicaMonitor implements ReplicaMetrics {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningReplica.class);
     private static final long SAMPLE_MICROS = 100_000;
 
     /** Five STATUS periods of an idle group. */
@@ -45,7 +45,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
     private static final int HEADS_KEPT = 1_024;
 
     /** The digest over all batches up to a sequence, and over their results. */
-    record ChainHead(long sequence, Digest head) {
+    public record ChainHead(long sequence, Digest head) {
         static final ChainHead NONE = new ChainHead(0, Digest.ZERO);
     }
 
@@ -193,7 +193,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     /** From any thread. The text is a sentence without its subject. */
-    void damaged(String what) {
+    public void damaged(String what) {
         add(Count.DAMAGED_FILES, 1);
         LOG.warn("replica {} {}", replicaId, what);
     }
@@ -252,17 +252,17 @@ final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     /** Of the last batch that it has executed in this run; from any thread. */
-    ChainHead lastHead() {
+    public ChainHead lastHead() {
         return lastHead;
     }
 
     /** A peer's own word; from any thread. */
-    void heard(int from, ChainHead head) {
+    public void heard(int from, ChainHead head) {
         progress(from).claimedHead = head;
     }
 
     /** From any thread. */
-    void setOutnumbered(boolean isSo) {
+    public void setOutnumbered(boolean isSo) {
         isOutnumbered = isSo;
     }
 

@@ -9,14 +9,14 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.client.Notice;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.replica.ReplyRouter;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -26,7 +26,7 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /** Signs one replica's answers and sends them to the clients that listen. */
-final class ReplySender implements ReplyRouter.Out {
+public final class ReplySender implements ReplyRouter.Out {
     /** For the replica's thread alone. */
     final ReplyRouter router;
 
@@ -40,7 +40,7 @@ final class ReplySender implements ReplyRouter.Out {
     private volatile Configuration configuration;
     private volatile Digest history;
 
-    ReplySender(Self member, Links links) {
+    public ReplySender(Self member, Links links) {
         this.configuration = Configuration.first(member.genesis().replicas());
         this.genesis = member.genesis();
         this.history = genesis.groupId();
@@ -50,7 +50,7 @@ final class ReplySender implements ReplyRouter.Out {
         this.router = new ReplyRouter(replica, identity, this);
     }
 
-    Identity identity() {
+    public Identity identity() {
         return identity;
     }
 
@@ -60,11 +60,19 @@ final class ReplySender implements ReplyRouter.Out {
     }
 
     /** To be called before the replica starts. */
-    void enter(Digest known) {
+    public void enter(Digest known) {
         history = known;
     }
 
-    boolean isReplica(ClientId client) {
+    /** Whether the batch held a command of a client. The replicas' own commands, such as clock readings, do not count. */
+    public boolean answersClient(Execution execution) {
+        return execution.leaves().stream()
+                .anyMatch(answer -> answer.client()
+                        .filter(client -> !isReplica(client.client()))
+                        .isPresent());
+    }
+
+    public boolean isReplica(ClientId client) {
         return configuration.replicaIdOf(client) >= 0;
     }
 
@@ -73,7 +81,7 @@ final class ReplySender implements ReplyRouter.Out {
     }
 
     /** Called on the replica's thread. */
-    void send(DecidedBatch batch, Execution execution) {
+    public void send(DecidedBatch batch, Execution execution) {
         router.onExecuted(batch, execution, SignedReplies.attestation(genesis, history, replica, execution));
     }
 
@@ -101,7 +109,7 @@ final class ReplySender implements ReplyRouter.Out {
                         busy -> Optional.ofNullable(clients.get(busy.client())).ifPresent(sink -> notice(sink, busy)));
     }
 
-    void notice(ReplySink sink, Notice notice) {
+    public void notice(ReplySink sink, Notice notice) {
         links.notice(replica, notice, received -> sink.notice(replica, received));
     }
 
@@ -126,20 +134,20 @@ final class ReplySender implements ReplyRouter.Out {
                         .orElse(Set.of());
     }
 
-    void attach(ClientInstance client, ReplySink sink) {
+    public void attach(ClientInstance client, ReplySink sink) {
         clients.put(client, sink);
     }
 
     /** Leaves a newer sink of the same client in place. */
-    void detach(ClientInstance client, ReplySink sink) {
+    public void detach(ClientInstance client, ReplySink sink) {
         clients.remove(client, sink);
     }
 
-    void detach(ClientInstance client) {
+    public void detach(ClientInstance client) {
         clients.remove(client);
     }
 
-    void subscribe(String topic, ReplySink sink) {
+    public void subscribe(String topic, ReplySink sink) {
         subscribers.compute(topic, (unused, sinks) -> {
             Set<ReplySink> all = sinks == null ? new CopyOnWriteArraySet<>() : sinks;
             all.add(sink);
@@ -147,7 +155,7 @@ final class ReplySender implements ReplyRouter.Out {
         });
     }
 
-    void unsubscribe(String topic, ReplySink sink) {
+    public void unsubscribe(String topic, ReplySink sink) {
         subscribers.computeIfPresent(topic, (unused, sinks) -> {
             sinks.remove(sink);
             return sinks.isEmpty() ? null : sinks;

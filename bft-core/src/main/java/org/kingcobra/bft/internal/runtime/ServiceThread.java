@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.net.NetworkDriver;
 
 /**
@@ -21,7 +21,7 @@ import org.kingcobra.bft.internal.net.NetworkDriver;
  * service can recurse over its input without an overflow. That matters since a stack does not overflow at the same depth everywhere: a
  * compiled call takes a fifth of an interpreted one. Memory is taken as far as the stack is used.
  */
-final class ServiceThread {
+public final class ServiceThread {
     /** A call takes 24 to 124 bytes in the simplest case, twice that where two methods call each other for each byte. */
     private static final long STACK_BYTES_PER_BYTE = 256;
 
@@ -39,7 +39,7 @@ final class ServiceThread {
 
     private final ExecutorService ordinary;
 
-    ServiceThread(int replica) {
+    public ServiceThread(int replica) {
         this.replica = replica;
         ordinary = Executors.newSingleThreadExecutor(task -> thread(group, replica, task, ORDINARY_ENVELOPE_BYTES));
     }
@@ -81,7 +81,7 @@ final class ServiceThread {
     }
 
     /** Runs what executes a batch and waits for it; throws what it throws. Nothing once this is closed. */
-    <T> Optional<T> call(DecidedBatch batch, Supplier<T> execution) {
+    public <T> Optional<T> call(DecidedBatch batch, Supplier<T> execution) {
         int largest = largestEnvelope(batch);
         FutureTask<T> task = new FutureTask<>(execution::get);
         if (largest > ORDINARY_ENVELOPE_BYTES) {
@@ -114,7 +114,7 @@ final class ServiceThread {
         }
     }
 
-    void close() {
+    public void close() {
         MoreExecutors.shutdownAndAwaitTermination(ordinary, CLOSE_TIMEOUT);
     }
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * The threads of a group's clients. What the embedding program wrote runs on threads of its own, as many as are at work, since it may
  * block: callbacks of futures and listeners on some, its clock on another. So replies are always worked off, and timers always fire.
  */
-final class Workers implements Executor {
+public final class Workers implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
     private static final int REPLY_THREADS = 2;
 
@@ -56,7 +56,7 @@ final class Workers implements Executor {
     }
 
     /** Where listeners are called; after the end, they are not. */
-    Executor listeners() {
+    public Executor listeners() {
         return task -> unlessClosed(() -> listeners.execute(() -> call(task)));
     }
 
@@ -74,7 +74,7 @@ final class Workers implements Executor {
         guarded(task);
     }
 
-    boolean isCalling() {
+    public boolean isCalling() {
         return calling.get();
     }
 
@@ -84,7 +84,7 @@ final class Workers implements Executor {
         });
     }
 
-    void every(Runnable task, long periodMillis) {
+    public void every(Runnable task, long periodMillis) {
         var unused =
                 timers.scheduleWithFixedDelay(() -> guarded(task), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
     }
@@ -101,7 +101,7 @@ final class Workers implements Executor {
 
     /** Runs what must not end the thread that it runs on, nor keep what follows from being run. */
     @SuppressWarnings("IllegalCatch") // a thread boundary
-    static void guarded(Runnable task) {
+    public static void guarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
@@ -113,7 +113,7 @@ final class Workers implements Executor {
      * Ends all threads: blocked listeners are interrupted, callbacks may finish, and timers fire until then. The embedding program may
      * call this from a callback or a listener, whose thread ends when it returns.
      */
-    void close() {
+    public void close() {
         listeners.shutdownNow();
         end(replies);
         if (isCalling()) {

@@ -1,6 +1,6 @@
 /**
- * Threads, timers and life cycle around the pure core: groups in one JVM and their clients.
- * Open {@code GroupLauncher} first.
+ * The threads, clocks and files around the pure replica and the pure client. Embedded groups and groups on the network both use them.
+ * Start with {@link org.kingcobra.bft.internal.runtime.RunningReplica} and {@link org.kingcobra.bft.internal.runtime.GroupClient}.
  */
 @NullMarked
 package org.kingcobra.bft.internal.runtime;

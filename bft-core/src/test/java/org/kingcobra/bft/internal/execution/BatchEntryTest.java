@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
 

@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Evidence;

@@ -18,7 +18,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;

@@ -15,7 +15,6 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.Digest;

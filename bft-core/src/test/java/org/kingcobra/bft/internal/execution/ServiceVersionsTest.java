@@ -28,7 +28,6 @@ import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.ServiceProto;

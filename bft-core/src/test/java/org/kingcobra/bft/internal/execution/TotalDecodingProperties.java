@@ -19,7 +19,6 @@ import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.internal.wire.SignedReply;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.Replies;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;

@@ -23,6 +23,10 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.contract.ContractGroup;
+import org.kingcobra.bft.internal.contract.ContractSupport;
+import org.kingcobra.bft.internal.remote.LoopbackGroup;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -137,8 +141,8 @@ class GroupInFolderTest {
     void aFolderKeepsItsRulesWhenAReplicaHasLessHeap() {
         start().close();
         GroupOptions options = GroupOptions.in(folder);
-        assertNotEquals(SmartEngine.rulesForThisHeap(options, 4), SmartEngine.rulesForThisHeap(options, 100));
-        assertEquals(SmartEngine.rulesForThisHeap(options, 4), SmartEngine.rules(options, 100));
+        assertNotEquals(ReplicaSetup.rulesForThisHeap(options, 4), ReplicaSetup.rulesForThisHeap(options, 100));
+        assertEquals(ReplicaSetup.rulesForThisHeap(options, 4), ReplicaSetup.rules(options, 100));
     }
 
     @Test

@@ -19,9 +19,13 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.net.NetworkDriver;
+import org.kingcobra.bft.internal.remote.LoopbackGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 
@@ -48,19 +52,20 @@ class InboxTest {
                 .mapToObj(replicaId -> ContractGroup.replica(replicaId).id())
                 .toList();
         Genesis genesis = new Genesis(Identities.nonce(), keys);
-        ReplicaShell.Self member = new ReplicaShell.Self(genesis, 0, ContractGroup.replica(0));
-        SmartReplica replica = new SmartReplica(
+        ReplicaHandle.Self member = new ReplicaHandle.Self(genesis, 0, ContractGroup.replica(0));
+        RunningReplica replica = new RunningReplica(
                 member,
-                SmartReplica.Setup.embedded(member, List.of(Chronicle.MOUNT), GroupOptions.DEFAULT, Ed25519.fastest()),
-                new DirectLinks(genesis));
+                ReplicaSetup.embedded(member, List.of(Chronicle.MOUNT), GroupOptions.DEFAULT, Ed25519.fastest()),
+                Links.TO_CLIENTS_ONLY,
+                NetworkDriver.NONE);
         replica.start();
         try {
             ByteString malformed = ByteString.copyFromUtf8("no message");
             ClientId replaced = Identities.wellKnown("replaced").id();
             replica.receive(new Inbox.Input.Frame(1, Optional.of(replaced), Links.Topic.ORDER, malformed));
             replica.receive(new Inbox.Input.Frame(2, Optional.of(keys.get(2)), Links.Topic.ORDER, malformed));
-            LoopbackGroup.await(() -> replica.monitor.count(2, Conduct.INVALID_MESSAGE) == 1);
-            assertEquals(0, replica.monitor.count(1, Conduct.INVALID_MESSAGE));
+            LoopbackGroup.await(() -> replica.monitor().count(2, Conduct.INVALID_MESSAGE) == 1);
+            assertEquals(0, replica.monitor().count(1, Conduct.INVALID_MESSAGE));
         } finally {
             replica.close();
         }
@@ -110,13 +115,14 @@ class InboxTest {
                 IntStream.range(0, 4)
                         .mapToObj(replicaId -> ContractGroup.replica(replicaId).id())
                         .toList());
-        ReplicaShell.Self member = new ReplicaShell.Self(genesis, 1, ContractGroup.replica(1));
+        ReplicaHandle.Self member = new ReplicaHandle.Self(genesis, 1, ContractGroup.replica(1));
         int limit = 64 << 10;
         GroupOptions options = GroupOptions.DEFAULT.withSettings(new EngineSettings(60_000, 16, limit));
-        SmartReplica replica = new SmartReplica(
+        RunningReplica replica = new RunningReplica(
                 member,
-                SmartReplica.Setup.embedded(member, List.of(Chronicle.MOUNT), options, Ed25519.fastest()),
-                new DirectLinks(genesis));
+                ReplicaSetup.embedded(member, List.of(Chronicle.MOUNT), options, Ed25519.fastest()),
+                Links.TO_CLIENTS_ONLY,
+                NetworkDriver.NONE);
         replica.start();
         try {
             for (int bytes : List.of(limit, limit / 2)) {
@@ -129,7 +135,7 @@ class InboxTest {
                         3, Optional.empty(), Links.Topic.ORDER, MessageCodec.encode(new Message.Forward(envelope))));
                 CompletableFuture<Long> refused = new CompletableFuture<>();
                 assertTrue(replica.afterInputs(
-                        3, node -> refused.complete(replica.monitor.count(3, Conduct.INVALID_MESSAGE))));
+                        3, node -> refused.complete(replica.monitor().count(3, Conduct.INVALID_MESSAGE))));
                 assertEquals(1, refused.join(), "only the first, larger envelope is refused");
             }
         } finally {

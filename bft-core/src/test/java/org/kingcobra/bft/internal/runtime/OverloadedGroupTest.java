@@ -16,6 +16,9 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.contract.ContractGroup;
+import org.kingcobra.bft.internal.contract.ContractSupport;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /** BUSY on its way from real replicas to the client. */

@@ -10,7 +10,11 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.contract.Counter;
+import org.kingcobra.bft.internal.net.NetworkDriver;
 
 class ReplicaClocksTest {
     private static final List<Mount> MOUNTS = List.of(Mount.of(Counter::new));
@@ -18,14 +22,17 @@ class ReplicaClocksTest {
     /** As it happens when the timer has looked whether the group is closed a moment before it is. */
     @Test
     void aTickThatMeetsAClosedGroupSaysNothing() {
-        EmbeddedGroup group = (EmbeddedGroup) Replicas.embedded(1, MOUNTS.get(0));
-        ReplicaRuntime replica = new ReplicaRuntime(
-                new ReplicaShell.Self(group.genesis(), 0, Identities.generate()),
-                MOUNTS,
-                new DirectLinks(group.genesis()));
-        ReplicaClocks clocks = new ReplicaClocks(group, List.of(replica), GroupOptions.DEFAULT);
+        ReplicaGroup group = Replicas.embedded(1, MOUNTS.get(0));
+        ReplicaHandle.Self self = new ReplicaHandle.Self(group.genesis(), 0, Identities.generate());
+        RunningReplica replica = new RunningReplica(
+                self,
+                ReplicaSetup.embedded(self, MOUNTS, GroupOptions.DEFAULT, Ed25519.fastest()),
+                Links.TO_CLIENTS_ONLY,
+                NetworkDriver.NONE);
+        replica.attach((GroupClient) group.client(self.identity()));
+        ReplicaClocks clocks = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT);
         group.close();
         assertDoesNotThrow(() -> clocks.onTimer(System.nanoTime() + TimeUnit.DAYS.toNanos(1)));
-        assertThrows(GroupClosedException.class, clocks::tellNow); // whoever asks for it is told
+        assertThrows(GroupClosedException.class, clocks::reportNow); // whoever asks for it is told
     }
 }

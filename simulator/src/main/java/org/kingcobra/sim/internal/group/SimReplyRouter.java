@@ -3,7 +3,7 @@ package org.kingcobra.sim.internal.group;
 import com.google.protobuf.ByteString;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.client.Notice;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;

@@ -1,0 +1,202 @@
+package org.kingcobra.bft.internal.bftsmart;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.runtime.FailureLog;
+import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.runtime.HeapShares;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle;
+import org.kingcobra.bft.internal.runtime.ReplySender;
+import org.kingcobra.bft.internal.runtime.ServiceThread;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A replica above the {@link BftSmartEngine}. It verifies envelopes, executes the decided batches, and answers the clients. */
+final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(BftSmartReplica.class);
+    private static final Duration VERIFIED_KEPT = Duration.ofSeconds(30);
+
+    private final int replicaId;
+    private final ReplySender replies;
+    private final FailureLog failures;
+    private final EnvelopeCheck check;
+    private final BatchExecutor executor;
+
+    /** Envelopes between their check and their order, so that each is checked once. */
+    private final Cache<Digest, Envelope> verified;
+
+    private final ServiceThread services;
+    private volatile List<ByteString> unfinished = List.of();
+    private final AtomicReference<String> stopReason = new AtomicReference<>("");
+    private final AtomicBoolean hasServedClient = new AtomicBoolean();
+    private volatile Runnable stopListener = () -> {};
+    private volatile @Nullable GroupClient client;
+    private volatile long executedSequence;
+
+    BftSmartReplica(Self self, List<Mount> mounts, Links links) {
+        Genesis genesis = self.genesis();
+        this.replicaId = self.replicaId();
+        this.replies = new ReplySender(self, links);
+        this.failures = new FailureLog(genesis.groupId(), replicaId, FailureLog.LOG);
+        this.services = new ServiceThread(replicaId);
+        this.check = new EnvelopeCheck(genesis.groupId(), Ed25519.fastest());
+        int n = genesis.size().n();
+        long heapBytes = Runtime.getRuntime().maxMemory() / n; // All replicas share the heap.
+        this.executor = new BatchExecutor(
+                genesis, this::checkOrdered, mounts, ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes));
+        this.verified = CacheBuilder.newBuilder()
+                .maximumWeight(HeapShares.ofThisMachine(n).verified())
+                .weigher((Digest digest, Envelope envelope) -> envelope.memoryBytes())
+                .concurrencyLevel(1) // Each level would have a limit of its own.
+                .expireAfterWrite(VERIFIED_KEPT) // for a copy that arrived during its execution
+                .build();
+    }
+
+    @Override
+    public boolean admits(byte[] envelope) {
+        return isValid(UnsafeByteOperations.unsafeWrap(envelope));
+    }
+
+    /** A check is a pure function of the bytes, so remembering its answer changes nothing but the cost. */
+    private boolean isValid(ByteString bytes) {
+        Digest digest = Digest.of(bytes);
+        if (verified.getIfPresent(digest) != null) {
+            return true;
+        }
+        Optional<Envelope> valid = check.check(bytes).toOptional();
+        valid.ifPresent(envelope -> verified.put(digest, envelope));
+        return valid.isPresent();
+    }
+
+    /** An ordered envelope leaves the cache. */
+    private Decoded<Envelope> checkOrdered(ByteString bytes) {
+        Envelope known = verified.asMap().remove(Digest.of(bytes));
+        return known == null ? check.check(bytes) : Decoded.valid(known);
+    }
+
+    @Override
+    public void deliver(DecidedBatch batch) {
+        if (!isRunning()) {
+            return;
+        }
+        Optional<Execution> execution = services.call(batch, () -> execute(batch));
+        unfinished = execution.map(done -> unfinished(batch, done)).orElse(List.of());
+        execution.ifPresent(done -> answer(batch, done));
+    }
+
+    private static List<ByteString> unfinished(DecidedBatch batch, Execution execution) {
+        return execution.waitingOn().isEmpty()
+                ? List.of()
+                : batch.envelopes().stream()
+                        .filter(envelope -> execution.waitingOn().contains(Digest.of(envelope)))
+                        .toList();
+    }
+
+    @Override
+    public List<ByteString> unfinished() {
+        return unfinished;
+    }
+
+    private Execution execute(DecidedBatch batch) {
+        synchronized (executor) {
+            return executor.apply(batch);
+        }
+    }
+
+    private void answer(DecidedBatch batch, Execution execution) {
+        var unused = failures.write(execution.failures(), System.nanoTime());
+        if (replies.answersClient(execution)) {
+            hasServedClient.set(true);
+        }
+        executedSequence = execution.sequence();
+        if (isRunning()) {
+            replies.send(batch, execution);
+        }
+    }
+
+    @Override
+    public void halted(String reason) {
+        stop(reason);
+        LOG.error("replica {} stopped: {}", replicaId, reason);
+    }
+
+    @Override
+    public void stop(String reason) {
+        stopReason.updateAndGet(first -> first.isEmpty() ? reason : first);
+        stopListener.run();
+        services.close();
+    }
+
+    @Override
+    public void onStop(Runnable listener) {
+        stopListener = listener;
+    }
+
+    @Override
+    public String stopReason() {
+        return stopReason.get();
+    }
+
+    @Override
+    public <R> R inspect(Function<BatchExecutor, R> view) {
+        synchronized (executor) {
+            return view.apply(executor);
+        }
+    }
+
+    @Override
+    public void attach(GroupClient ownClient) {
+        client = ownClient;
+    }
+
+    @Override
+    public CompletableFuture<Reply> submitAsReplica(ByteString coreCommand) {
+        return requireNonNull(client).submit(CoreCommands.TAG, coreCommand);
+    }
+
+    @Override
+    public int replicaId() {
+        return replicaId;
+    }
+
+    @Override
+    public ReplySender replies() {
+        return replies;
+    }
+
+    @Override
+    public long executed() {
+        return executedSequence;
+    }
+
+    @Override
+    public boolean pollClientActivity() {
+        return hasServedClient.getAndSet(false);
+    }
+}

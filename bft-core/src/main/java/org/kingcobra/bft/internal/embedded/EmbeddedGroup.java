@@ -1,0 +1,266 @@
+package org.kingcobra.bft.internal.embedded;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.EngineGuarantees;
+import org.kingcobra.bft.EngineGuarantees.Promise;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.net.NetworkDriver;
+import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.runtime.Inbox;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.runtime.PeerLog;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
+import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.internal.runtime.RunningReplica;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+
+/** A group of {@link RunningReplica}s in one JVM. They order by docs/PROTOCOL.md, and pass their messages from thread to thread. */
+public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
+    /** The name of the library's own engine. */
+    static final String ENGINE = "smart";
+
+    /**
+     * The replicas that a group starts with.
+     *
+     * @param outdated the reasons why some of them must distrust their files, by replica id
+     */
+    record Founders(Genesis genesis, List<Identity> identities, Map<Integer, String> outdated) {}
+
+    private final Links links;
+    private final Function<Self, RunningReplica> factory;
+    private final int envelopeBytesMax;
+    private final Durability durability;
+
+    private EmbeddedGroup(
+            Genesis genesis,
+            DirectLinks direct,
+            Links links,
+            Function<Self, RunningReplica> factory,
+            GroupOptions options) {
+        super(genesis, () -> direct.chain, direct.replicas, options);
+        this.links = links;
+        this.factory = factory;
+        this.envelopeBytesMax = options.settings().envelopeBytesMax();
+        this.durability = options.folder().map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
+    }
+
+    /** Starts the replicas, and returns when they have replayed their logs. All messages pass through the wrapper. */
+    static EmbeddedGroup start(
+            Founders founders, GroupOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
+        Genesis genesis = founders.genesis();
+        DirectLinks direct = new DirectLinks(genesis);
+        List<RunningReplica> replicas = direct.replicas;
+        Links links = wrapper.apply(direct);
+        SharedVerdicts verdicts = new SharedVerdicts(Ed25519.fastest());
+        Function<Self, RunningReplica> factory = self -> new RunningReplica(
+                self, ReplicaSetup.embedded(self, mounts, options, verdicts), links, NetworkDriver.NONE);
+        for (Identity identity : founders.identities()) {
+            replicas.add(factory.apply(new Self(genesis, replicas.size(), identity)));
+        }
+        founders.outdated()
+                .forEach((replicaId, reason) -> replicas.get(replicaId).distrustFiles(reason));
+        boolean isStarted = false;
+        try {
+            replicas.forEach(RunningReplica::start);
+            replicas.forEach(RunningReplica::awaitReplay);
+            EmbeddedGroup group = new EmbeddedGroup(genesis, direct, links, factory, options);
+            group.open();
+            isStarted = true;
+            return group;
+        } catch (OutOfMemoryError e) {
+            throw new GroupStartException(
+                    "the replicas' states and logs do not fit into the heap: start Java with a larger -Xmx", e);
+        } finally {
+            if (!isStarted) {
+                replicas.forEach(RunningReplica::close); // In mode ASYNC, a log that is not closed counts as lost.
+            }
+        }
+    }
+
+    /** The replicas announce their services before they report their clocks. */
+    @Override
+    protected void bootstrap() {
+        replicas().stream()
+                .map(replica -> replica.submitAsReplica(replica.inspect(BatchExecutor::announcement)))
+                .toList()
+                .forEach(CompletableFuture::join);
+        super.bootstrap();
+    }
+
+    @Override
+    public EngineGuarantees guarantees() {
+        return new EngineGuarantees(ENGINE, size().f(), List.of(Promise.values()), durability);
+    }
+
+    @Override
+    public ReplicaMetrics metrics(int replica) {
+        return replicas().get(replica).monitor();
+    }
+
+    @Override
+    public void restart(int replica) {
+        launchAndLink(replica, () -> replicas().get(replica).restart(Optional.empty()));
+    }
+
+    @Override
+    public void restart(int replica, Mount... mounts) {
+        launchAndLink(replica, () -> replicas().get(replica).restart(Optional.of(List.of(mounts))));
+    }
+
+    @Override
+    public void start(int replicaId, Identity identity) {
+        checkArgument(
+                configurations().newest().key(replicaId).equals(Optional.of(identity.id()))
+                        && !hasClient(identity.id()),
+                "expected a new key to which the authority has given replica id %s",
+                replicaId);
+        launchAndLink(replicaId, () -> startNewcomer(new Self(genesis(), replicaId, identity)));
+    }
+
+    private void launchAndLink(int replica, Runnable start) {
+        launch(replica, () -> {
+            start.run();
+            replicas().stream().filter(other -> other.replicaId() != replica).forEach(other -> other.linked(replica));
+        });
+    }
+
+    /** Starts a replica with a new key, and stops the replica that had its id before. */
+    private void startNewcomer(Self self) {
+        List<RunningReplica> replicas = replicas();
+        int replicaId = self.replicaId();
+        checkArgument(
+                replicaId <= replicas.size(),
+                "expected replica %s to be started before replica %s",
+                replicas.size(),
+                replicaId);
+        RunningReplica newcomer = factory.apply(self);
+        connect(newcomer);
+        if (replicaId < replicas.size()) {
+            RunningReplica old = replicas.get(replicaId);
+            old.stop("it was replaced");
+            old.closeClient();
+            replicas.set(replicaId, newcomer);
+        } else {
+            replicas.add(newcomer);
+        }
+        newcomer.start();
+    }
+
+    @Override
+    protected void crashEngine(int replica) {
+        replicas().get(replica).end();
+    }
+
+    @Override
+    protected void closeEngine() {
+        replicas().forEach(RunningReplica::close);
+    }
+
+    @Override
+    public void submitToAll(ByteString envelope) {
+        for (int replica = 0; replica < replicas().size(); replica++) {
+            submitTo(replica, envelope);
+        }
+    }
+
+    @Override
+    public void submitTo(int replica, ByteString envelope) {
+        setTimer();
+        if (envelope.size() <= envelopeBytesMax) {
+            links.request(replica, envelope);
+        }
+    }
+
+    @Override
+    public boolean routesToLeader() {
+        return true;
+    }
+
+    @Override
+    public boolean readsUnordered() {
+        return true;
+    }
+
+    @Override
+    public void read(GroupClient client, ClientEffect.SendRead<?> read) {
+        RunningReplica replica = replicas().get(read.replica());
+        replica.receive(new Inbox.Input.Query(new PendingReads.ReadRequest(
+                client.id(),
+                read.minimum(),
+                read.query(),
+                answer -> replica.replies().notice(client, new Notice.ReadReply(read.number(), answer)))));
+    }
+
+    /** Several replicas may hold proof of the same fault. The first one counts. */
+    @Override
+    public List<ReplicaFault> reported() {
+        Map<String, ReplicaFault> first = new TreeMap<>();
+        for (RunningReplica replica : replicas()) {
+            for (ReplicaFault fault : replica.peerLog().proofs()) {
+                first.putIfAbsent(
+                        fault.replica() + " " + fault.kind() + " " + PeerLog.accused(fault, configurations()), fault);
+            }
+        }
+        return List.copyOf(first.values());
+    }
+
+    /** Puts each message into the receiver's inbox, and keeps the newest configuration that a replica has reached. */
+    private static final class DirectLinks implements Links {
+        private final List<RunningReplica> replicas = new CopyOnWriteArrayList<>();
+        private volatile ConfigurationChain chain;
+
+        DirectLinks(Genesis genesis) {
+            chain = ConfigurationChain.of(genesis);
+        }
+
+        @Override
+        public void send(int from, int to, Topic topic, ByteString message) {
+            deliver(to, new Inbox.Input.Frame(from, Optional.empty(), topic, message));
+        }
+
+        @Override
+        public void request(int to, ByteString envelope) {
+            deliver(to, new Inbox.Input.Request(envelope));
+        }
+
+        private void deliver(int to, Inbox.Input input) {
+            if (to < replicas.size()) { // A learner may not have been started yet.
+                replicas.get(to).receive(input);
+            }
+        }
+
+        @Override
+        public synchronized void configured(int replicaId, ConfigurationChain known, SortedMap<Integer, Member> peers) {
+            chain = known.newest().number() > chain.newest().number() ? known : chain;
+        }
+
+        @Override
+        public void retired(int replicaId) {
+            replicas.get(replicaId).stop("it has retired from the group");
+        }
+    }
+}

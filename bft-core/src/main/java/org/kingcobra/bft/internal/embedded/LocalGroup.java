@@ -1,0 +1,356 @@
+package org.kingcobra.bft.internal.embedded;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.runtime.ClientRuntime;
+import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
+import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.runtime.HeapShares;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.ReplicaClocks;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle;
+import org.kingcobra.bft.internal.runtime.Workers;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.StateImage;
+
+/**
+ * The part of a group in one JVM that does not depend on its engine: the clients, their subscriptions, the replicas' clocks, and the
+ * reports of stops. {@link EmbeddedGroup} adds the library's own replicas.
+ *
+ * @param <R> the engine's type of replica
+ */
+public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime implements ReplicaGroup {
+    private final Genesis genesis;
+    private final Supplier<ConfigurationChain> configurations;
+    private final List<R> replicas;
+    private final ClientOptions clientOptions;
+    private final Room room;
+    private final ReplicaClocks clocks;
+    private final Stops stops;
+    private final AtomicLong instancesOpened = new AtomicLong();
+
+    /** Also the lock for attaching clients, starting replicas and closing the group. */
+    private final Map<ClientInstance, GroupClient> clients = new ConcurrentHashMap<>();
+
+    /** The keys of {@link #clients}, which guards them. */
+    private final Multiset<ClientId> instances = HashMultiset.create();
+
+    private final Map<ClientId, Long> nextNumbers = new ConcurrentHashMap<>();
+
+    /** The first operation number of a key that this process has not seen. */
+    private final long firstNumber;
+
+    private final Map<ReplySink, String> subscriptions = new ConcurrentHashMap<>();
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean closed;
+
+    /** @param replicas by replica id. They run already, and the subclass may replace or add some later */
+    protected LocalGroup(
+            Genesis genesis, Supplier<ConfigurationChain> configurations, List<R> replicas, GroupOptions options) {
+        super(
+                new Workers(),
+                HeapShares.ofThisMachine(replicas.size()),
+                Math.min(Limits.ENVELOPE_BYTES_MAX, options.settings().envelopeBytesMax()));
+        this.genesis = genesis;
+        this.configurations = configurations;
+        this.replicas = replicas;
+        this.clientOptions = options.client();
+        this.room = new Room(heap.operations());
+        this.stops = new Stops(() -> configurations.get().newest(), workers.listeners());
+        this.firstNumber = Limits.operationAfterRestart(executed(replicas));
+        this.clocks = new ReplicaClocks(replicas, options);
+    }
+
+    /** Stops the engine's threads for one replica abruptly. */
+    protected abstract void crashEngine(int replica);
+
+    /** Stops the engine cleanly, and returns when none of its threads, ports and timers is left. */
+    protected abstract void closeEngine();
+
+    /** Gives each replica its own client, and starts the clocks. A subclass calls this once, after its construction. */
+    protected final void open() {
+        replicas.forEach(
+                replica -> replica.attach(attachReplica(replica.replies().identity())));
+        replicas.forEach(this::watch);
+        clocks.runOn(workers);
+    }
+
+    /** Connects a replica that joins later to the clients and subscriptions. It is called within {@link #launch}. */
+    protected final void connect(R newcomer) {
+        newcomer.attach(attachReplica(newcomer.replies().identity()));
+        clients.forEach(newcomer.replies()::attach);
+        subscriptions.forEach((sink, topic) -> newcomer.replies().subscribe(topic, sink));
+        watch(newcomer);
+    }
+
+    /** Starts or restarts a replica, unless the group is closed or has stopped. */
+    protected final void launch(int replica, Runnable start) {
+        synchronized (clients) {
+            if (closed) {
+                throw new GroupClosedException();
+            } else if (stops.isGroupStopped()) {
+                throw stops.reason();
+            }
+            start.run();
+            stops.remove(replica);
+        }
+    }
+
+    private void watch(R replica) {
+        replica.onStop(() -> {
+            replicas.forEach(other -> other.unlinked(replica.replicaId()));
+            clients.values().forEach(client -> client.unlinked(replica.replicaId()));
+            setTimer();
+        });
+    }
+
+    /** The replicas by id. A removed replica stays in the list, stopped. */
+    public final List<R> replicas() {
+        return replicas;
+    }
+
+    protected final boolean hasClient(ClientId key) {
+        return instances.contains(key);
+    }
+
+    @Override
+    protected final Collection<GroupClient> openClients() {
+        return clients.values();
+    }
+
+    @Override
+    protected final void onTimer() {
+        super.onTimer();
+        reportStops();
+    }
+
+    /** Reports stopped replicas to the listeners, and fails all clients once the whole group has stopped. */
+    private void reportStops() {
+        for (int replica = 0; replica < replicas.size() && !closed; replica++) {
+            if (!replicas.get(replica).isRunning() && isNewStop(replica) && stops.isGroupStopped()) {
+                clients.values().forEach(client -> client.endSoon(stops::reason));
+            }
+        }
+    }
+
+    /** Takes the lock, because another replica may be starting under this id. */
+    private boolean isNewStop(int replicaId) {
+        synchronized (clients) {
+            String reason = replicas.get(replicaId).stopReason();
+            return !reason.isEmpty() && stops.add(replicaId, reason);
+        }
+    }
+
+    @Override
+    public void onStop(Consumer<ReplicaStop> listener) {
+        stops.listen(listener);
+    }
+
+    @Override
+    public Genesis genesis() {
+        return genesis;
+    }
+
+    @Override
+    public ConfigurationChain configurations() {
+        return configurations.get();
+    }
+
+    @Override
+    public Client client(Identity identity) {
+        checkArgument(
+                configurations().lastWith(identity.id()).isEmpty(),
+                "expected an identity that is no replica of the group");
+        return attach(identity, nextInstance(), clientOptions, room);
+    }
+
+    /** The ids look random, but equal runs have equal ones. A restart has a higher first number. */
+    private long nextInstance() {
+        return Digest.hasher()
+                .add(firstNumber)
+                .add(instancesOpened.incrementAndGet())
+                .digest()
+                .bytes()
+                .asReadOnlyByteBuffer()
+                .getLong();
+    }
+
+    /** The client through which a replica sends its own commands. */
+    private GroupClient attachReplica(Identity identity) {
+        return attach(identity, 0, ReplicaHandle.OWN_CLIENT, new Room(Long.MAX_VALUE));
+    }
+
+    /** A client begins above the numbers of its key's closed clients, and so above the watermark that they leave. */
+    private GroupClient attach(Identity identity, long instance, ClientOptions options, Room operationBudget) {
+        synchronized (clients) {
+            if (closed) {
+                throw new GroupClosedException();
+            }
+            checkArgument(
+                    instances.count(identity.id()) < Limits.CONNECTED_INSTANCES_MAX,
+                    "expected at most %s open clients of %s: close one",
+                    Limits.CONNECTED_INSTANCES_MAX,
+                    identity.id());
+            long next = nextNumbers.getOrDefault(identity.id(), firstNumber);
+            GroupClient client = new GroupClient(
+                    this, options, identity, operationBudget, new GroupClient.Numbering(instance, next));
+            client.connected();
+            clients.put(client.instance(), client);
+            instances.add(identity.id());
+            replicas.forEach(replica -> replica.replies().attach(client.instance(), client));
+            if (stops.isGroupStopped()) {
+                client.endSoon(stops::reason);
+            }
+            return client;
+        }
+    }
+
+    @Override
+    public void detach(GroupClient client) {
+        synchronized (clients) {
+            long fresh = freshOperation();
+            nextNumbers.values().removeIf(number -> number <= fresh); // A returning key continues from there.
+            nextNumbers.merge(client.id(), client.nextNumber(), Math::max);
+            replicas.forEach(replica -> replica.replies().detach(client.instance()));
+            clients.remove(client.instance());
+            instances.remove(client.id());
+        }
+    }
+
+    @Override
+    public ReplicaStatus status(int replica) {
+        return replicas.get(replica).status();
+    }
+
+    @Override
+    public <S extends Service, V> V inspect(int replica, Class<S> type, Function<S, V> view) {
+        return replicas.get(replica).inspect(executor -> view.apply(executor.service(type)));
+    }
+
+    @Override
+    public List<ServiceStatus> services(int replica) {
+        return replicas.get(replica).inspect(BatchExecutor::services);
+    }
+
+    @Override
+    public StateImage snapshot(int replica) {
+        return replicas.get(replica).inspect(executor -> executor.snapshot().copy());
+    }
+
+    @Override
+    public void syncClocks() {
+        if (stops.isGroupStopped()) {
+            throw stops.reason();
+        }
+        try {
+            for (CompletableFuture<Reply> report : clocks.reportNow()) {
+                GroupClient.await(report);
+            }
+            clocks.checkNotWithheld();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted before the group agreed on a time");
+        }
+    }
+
+    /** Waits until the group has agreed on its first time. An interrupt does not end the wait. */
+    protected void bootstrap() {
+        do {
+            clocks.reportNow().forEach(CompletableFuture::join);
+        } while (clocks.isReplaying());
+    }
+
+    @Override
+    public void crash(int replica) {
+        replicas.get(replica).stop("the program has crashed it");
+        crashEngine(replica);
+        reportStops();
+    }
+
+    @Override
+    public long freshOperation() {
+        return Limits.freshOperation(executed(replicas));
+    }
+
+    private static long executed(List<? extends ReplicaHandle> replicas) {
+        return replicas.stream().mapToLong(ReplicaHandle::executed).max().orElse(0);
+    }
+
+    @Override
+    public boolean isLinked(int replica) {
+        return replica < replicas.size() && replicas.get(replica).isRunning();
+    }
+
+    @Override
+    public long pastBytesMax() {
+        return heap.past(clients.size());
+    }
+
+    @Override
+    public long eventBytesMax() {
+        return heap.events(subscriptions.size());
+    }
+
+    @Override
+    public void subscribe(String topic, ReplySink sink) {
+        synchronized (clients) {
+            subscriptions.put(sink, topic);
+            replicas.forEach(replica -> replica.replies().subscribe(topic, sink));
+        }
+    }
+
+    @Override
+    public void unsubscribe(String topic, ReplySink sink) {
+        subscriptions.remove(sink);
+        replicas.forEach(replica -> replica.replies().unsubscribe(topic, sink));
+    }
+
+    @Override
+    public void close() {
+        boolean wasClosed;
+        synchronized (clients) {
+            wasClosed = closed;
+            closed = true;
+        }
+        if (!wasClosed) {
+            List.copyOf(clients.values()).forEach(GroupClient::close);
+            closeEngine();
+            replicas.forEach(replica -> replica.stop("the group was closed"));
+            workers.close();
+            ended.countDown();
+        } else if (!workers.isCalling()) { // A callback would wait for its own end.
+            Uninterruptibles.awaitUninterruptibly(ended);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package org.kingcobra.bft.internal.execution;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.List;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * What the group agreed to execute at one sequence: envelopes exactly as their clients signed them.
+ *
+ * @param sequence from 1, without gaps
+ * @param envelopes encoded {@code SignedEnvelope}s
+ * @param digests of the envelopes, as far as somebody has worked them out already
+ */
+public record DecidedBatch(long sequence, List<ByteString> envelopes, List<Digest> digests) {
+    public DecidedBatch {
+        checkArgument(sequence >= 1, "expected a sequence of at least 1, got %s", sequence);
+        checkArgument(
+                digests.isEmpty() || digests.size() == envelopes.size(),
+                "expected a digest for each of %s envelopes, got %s",
+                envelopes.size(),
+                digests.size());
+        envelopes = List.copyOf(envelopes);
+        digests = List.copyOf(digests);
+    }
+
+    public DecidedBatch(long sequence, List<ByteString> envelopes) {
+        this(sequence, envelopes, List.of());
+    }
+
+    /** Of the envelope at a position. */
+    public Digest digest(int position) {
+        return digests.isEmpty() ? Digest.of(envelopes.get(position)) : digests.get(position);
+    }
+
+    /**
+     * A batch of arrays.
+     *
+     * @param envelopes that nobody changes any more
+     */
+    public static DecidedBatch wrapping(long sequence, List<byte[]> envelopes) {
+        return new DecidedBatch(
+                sequence,
+                envelopes.stream().map(UnsafeByteOperations::unsafeWrap).toList());
+    }
+}

@@ -1,0 +1,467 @@
+package org.kingcobra.bft.internal.remote;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Comparators;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientNotPermittedException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.GroupStatus.MemberStatus;
+import org.kingcobra.bft.GroupStatus.SelfReport;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
+import org.kingcobra.bft.internal.client.FirstOperationPoll;
+import org.kingcobra.bft.internal.net.Connection;
+import org.kingcobra.bft.internal.net.TlsContexts;
+import org.kingcobra.bft.internal.net.Transport;
+import org.kingcobra.bft.internal.net.TransportHandler;
+import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.wire.LinkReport;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Identity;
+
+/** An application's links to a group: for one client, or for one question about the group's status. */
+final class ClientEndpoint extends RemoteGroup implements TransportHandler, AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    /** How long the slowest replicas may take after n-f have answered. */
+    private static final Duration GRACE = Duration.ofMillis(250);
+
+    /** While no quorum answers, the delay between two probes doubles up to this. */
+    private static final Duration PROBE_DELAY_MAX = Duration.ofMillis(250);
+
+    private final ClientThreads threads;
+    private final Transport transport;
+    private final Identity identity;
+    private final Lane lane;
+    private final Duration timeout;
+    private final AtomicLong lastProbe = new AtomicLong();
+    private final Map<Integer, LinkReport> reports = new ConcurrentHashMap<>();
+    private final Object news = new Object();
+
+    /** The running polls for a free operation number, by configuration and history. Guarded by {@link #news}. */
+    private final Map<Configuration, Map<ByteString, FirstOperationPoll>> polls = new HashMap<>();
+
+    private boolean isPolling;
+
+    /** The number of the running poll's first probe. */
+    private long pollFrom;
+
+    /** The result of the last poll; 0 until the client is connected. */
+    private volatile long firstFree;
+
+    private volatile boolean isClosed;
+
+    /** A backup has one request at each replica at a time. */
+    private final Map<Integer, BackupCall> backupCalls = new ConcurrentHashMap<>();
+
+    private record BackupCall(long number, CompletableFuture<BackupResponse> response) {}
+
+    /** That of the group.yaml, or else that of the quorum which answered first. A client never follows another one. */
+    private volatile Optional<Digest> history;
+
+    private ClientEndpoint(
+            GroupConfig config,
+            Identity identity,
+            Lane lane,
+            Duration timeout,
+            TlsContexts tls,
+            ClientThreads threads) {
+        super(config, threads.workers());
+        this.threads = threads;
+        this.history = config.history();
+        this.identity = identity;
+        this.lane = lane;
+        this.timeout = timeout;
+        this.transport = new Transport(
+                threads.network(),
+                tls,
+                new Transport.Settings(identity.id().toString(), List.of(lane), ConnectionLimits.DEFAULT, 0),
+                this);
+    }
+
+    private static ClientEndpoint start(GroupConfig config, Identity identity, Lane lane, Duration timeout) {
+        TlsContexts tls = new TlsContexts(config.genesis().groupId(), identity, Optional.empty());
+        ClientEndpoint endpoint = new ClientEndpoint(config, identity, lane, timeout, tls, ClientThreads.acquire());
+        endpoint.route(endpoint.configurations());
+        endpoint.transport.start();
+        endpoint.searchIfLost(endpoint.transport);
+        return endpoint;
+    }
+
+    static Client connect(GroupConfig config, Identity identity, ClientOptions options) {
+        checkArgument(
+                !config.genesis().replicas().contains(identity.id())
+                        && !config.genesis().standbys().contains(identity.id()),
+                "expected an identity that is no replica of the group");
+        ClientEndpoint endpoint = start(config, identity, Lane.CLIENT_LANE, Duration.ofMillis(options.timeoutMillis()));
+        GroupClient client = endpoint.open(identity, options, endpoint.threads.room(), endpoint.session);
+        endpoint.refreshNumber();
+        return client;
+    }
+
+    /** Starts a poll for a number above those of the key's other instances, and so above its watermark. */
+    @Override
+    public void refreshNumber() {
+        synchronized (news) {
+            if (!isPolling) {
+                isPolling = true;
+                long firstProbe = probe();
+                pollFrom = firstProbe;
+                later(() -> pollAgain(firstProbe, POLL), POLL.toNanos());
+            }
+        }
+    }
+
+    private void pollAgain(long firstProbe, Duration delay) {
+        synchronized (news) {
+            if (!isPolling || pollFrom != firstProbe || isClosed) {
+                return;
+            }
+        }
+        var unused = probe();
+        client().orElseThrow().failUnsent(isNotPermitted() ? Duration.ZERO : timeout, this::whyNotConnected);
+        Duration next = Comparators.min(delay.multipliedBy(2), PROBE_DELAY_MAX);
+        later(() -> pollAgain(firstProbe, next), next.toNanos());
+    }
+
+    private void onReport(int replicaId, LinkReport report) {
+        synchronized (news) {
+            reports.put(replicaId, report);
+            if (isPolling
+                    && report.getNumber() >= pollFrom
+                    && report.hasMark()
+                    && !report.getHistory().isEmpty()) {
+                FirstOperationPoll poll = polls.computeIfAbsent(configurations().newest(), unused -> new HashMap<>())
+                        .computeIfAbsent(
+                                report.getHistory(),
+                                unused ->
+                                        new FirstOperationPoll(configurations().newest()));
+                poll.add(replicaId, LinkCodec.mark(report.getMark()), report.getFirstFree());
+                poll.result().ifPresent(number -> endPoll(new Digest(report.getHistory()), number));
+            }
+            news.notifyAll();
+        }
+    }
+
+    private void endPoll(Digest ofQuorum, long number) {
+        isPolling = false;
+        polls.clear();
+        history = history.or(() -> Optional.of(ofQuorum));
+        firstFree = number;
+        workers().execute(client().orElseThrow()::connected);
+    }
+
+    @Override
+    public long freshOperation() {
+        return Math.max(super.freshOperation(), firstFree);
+    }
+
+    @Override
+    public void awaitConnected() {
+        await(timeout, () -> firstFree > 0 || isClosed || isNotPermitted());
+        if (isClosed) {
+            throw new GroupClosedException();
+        } else if (firstFree == 0) {
+            throw Thread.currentThread().isInterrupted()
+                    ? new NotSentException("interrupted while connecting")
+                    : whyNotConnected();
+        }
+    }
+
+    private ClientException whyNotConnected() {
+        Configuration newest = configurations().newest();
+        return isNotPermitted()
+                ? new ClientNotPermittedException(identity.id())
+                : new NotSentException(
+                        "expected " + newest.size().quorum() + " ready replicas within " + timeout.toMillis() + " ms"
+                                + newest.voters().stream()
+                                        .map(replicaId -> "; replica " + replicaId + ": " + describe(replicaId))
+                                        .collect(Collectors.joining()));
+    }
+
+    /** Up to 2f replicas may lack a permit that was just acknowledged, so it takes the word of n-f. */
+    private boolean isNotPermitted() {
+        Configuration newest = configurations().newest();
+        long refusals = newest.voters().stream()
+                .filter(replicaId -> transport.problem(replicaId).endsWith(ClientSessions.NOT_PERMITTED))
+                .count();
+        return refusals >= newest.size().responsive();
+    }
+
+    private String describe(int replicaId) {
+        LinkReport report = reports.get(replicaId);
+        if (report != null) {
+            return report.hasMark() ? "ready" : "not ready";
+        }
+        return transport.problem(replicaId).isEmpty() ? "no answer" : transport.problem(replicaId);
+    }
+
+    /** A replica lags if it does not reach, within the grace period, what f+1 replicas had executed at first. */
+    static GroupStatus status(GroupConfig config, Duration timeout) {
+        try (ClientEndpoint endpoint = start(config, Identities.generate(), Lane.MONITOR_LANE, timeout)) {
+            return endpoint.survey();
+        }
+    }
+
+    /** Links on which a backup is taken. */
+    static ClientEndpoint monitor(GroupConfig config, Identity key) {
+        return start(config, key, Lane.MONITOR_LANE, Duration.ZERO);
+    }
+
+    /** The response is empty if the replica has no link. */
+    CompletableFuture<BackupResponse> askForBackup(int replica, BackupRequest.Builder request) {
+        BackupCall call = new BackupCall(lastProbe.incrementAndGet(), new CompletableFuture<>());
+        backupCalls.put(replica, call);
+        transport
+                .connection(replica, lane)
+                .ifPresentOrElse(
+                        link -> link.send(
+                                FrameKind.BACKUP,
+                                request.setNumber(call.number).build().toByteString()),
+                        () -> call.response.complete(BackupResponse.getDefaultInstance()));
+        return call.response;
+    }
+
+    private GroupStatus survey() {
+        long first = probe();
+        await(
+                timeout,
+                () -> isSettled(first)
+                        && (!reports.isEmpty()
+                                || routes().values().stream()
+                                        .map(Transport.Route::address)
+                                        .toList()
+                                        .containsAll(config.addresses().values())));
+        Configuration newest = configurations().newest();
+        long reached = reports.entrySet().stream()
+                .filter(report -> newest.votes(report.getKey()))
+                .map(report -> report.getValue().getSequence())
+                .sorted(Comparator.reverseOrder())
+                .skip(newest.size().f())
+                .findFirst()
+                .orElse(0L);
+        BooleanSupplier areLevel = () -> reports.values().stream().allMatch(report -> report.getSequence() >= reached);
+        for (long tries = GRACE.dividedBy(POLL); tries > 0 && !areLevel.getAsBoolean(); tries--) {
+            var unused = probe();
+            await(POLL, areLevel);
+        }
+        ReportComparison compared = new ReportComparison(newest, new TreeMap<>(reports), history, reached);
+        return new GroupStatus(newest.members().entrySet().stream()
+                .map(replicaId -> memberStatus(replicaId.getKey(), replicaId.getValue(), compared))
+                .toList());
+    }
+
+    private MemberStatus memberStatus(int replicaId, Member holder, ReportComparison compared) {
+        String address = Optional.ofNullable(routes().get(replicaId))
+                .map(route -> route.address().toString())
+                .orElse("");
+        LinkReport report = compared.reports().get(replicaId);
+        Optional<Connection> link = transport.connection(replicaId, lane);
+        if (report == null || link.isEmpty()) {
+            return new MemberStatus(
+                    replicaId,
+                    holder.key(),
+                    address,
+                    holder.votes(),
+                    holder.isStandby(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    describe(replicaId));
+        }
+
+        SelfReport own = new SelfReport(
+                report.getSequence(),
+                new Digest(report.getChainHead()),
+                report.getLeader(),
+                report.getLinkedPeers(),
+                link.get().hello().getNewestFormat(),
+                link.get().peerExpiry(),
+                Optional.of(report.getHistory())
+                        .filter(bytes -> !bytes.isEmpty())
+                        .map(Digest::new),
+                report.getForeignPeersList(),
+                report.getDamagedFiles(),
+                report.getServicesList().stream().map(LinkCodec::service).toList());
+        return new MemberStatus(
+                replicaId,
+                holder.key(),
+                address,
+                holder.votes(),
+                holder.isStandby(),
+                Optional.of(compared.health(report)),
+                Optional.of(own),
+                "");
+    }
+
+    /** If the replicas are out of reach, the subscription begins when they are back. */
+    @Override
+    public void awaitSubscribed() {
+        long probe = probe();
+        await(timeout, () -> {
+            Configuration newest = configurations().newest();
+            return isSettled(probe)
+                    || newest.voters().stream()
+                                    .filter(replicaId -> hasAnswered(replicaId, probe))
+                                    .count()
+                            >= newest.size().responsive();
+        });
+        await(GRACE, () -> isSettled(probe));
+    }
+
+    private long probe() {
+        synchronized (lastProbe) {
+            broadcast(FrameKind.PROBE, LinkCodec.encode(lastProbe.incrementAndGet()));
+            return lastProbe.get();
+        }
+    }
+
+    private boolean hasAnswered(int replicaId, long probe) {
+        return reports.getOrDefault(replicaId, LinkReport.getDefaultInstance()).getNumber() >= probe;
+    }
+
+    /** Whether each replica has answered or is known to be out of reach. */
+    private boolean isSettled(long probe) {
+        return routes().keySet().stream()
+                .allMatch(replicaId -> hasAnswered(replicaId, probe)
+                        || !transport.problem(replicaId).isEmpty());
+    }
+
+    /** An interrupt ends the wait, and stays set. */
+    private void await(Duration longest, BooleanSupplier condition) {
+        long startNanos = System.nanoTime();
+        synchronized (news) {
+            try {
+                while (!condition.getAsBoolean() && System.nanoTime() - startNanos < longest.toNanos()) {
+                    news.wait(POLL.toMillis());
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** The report of a replaced key must not count for its successor. */
+    private void route(ConfigurationChain chain) {
+        synchronized (news) {
+            reports.keySet()
+                    .removeIf(replicaId -> !chain.newest()
+                            .key(replicaId)
+                            .equals(configurations().newest().key(replicaId)));
+            follow(chain, chain.newest().members(), transport);
+        }
+    }
+
+    @Override
+    void send(int replicaId, FrameKind kind, ByteString payload) {
+        transport.connection(replicaId, lane).ifPresent(link -> link.send(kind, payload));
+    }
+
+    @Override
+    public LinkHello.Builder hello(Optional<LinkHello> peers) {
+        return LinkCodec.hello(FormatVersion.NEWEST, configurations())
+                .setSession(session)
+                .setHistory(history.map(Digest::bytes).orElse(ByteString.EMPTY));
+    }
+
+    @Override
+    public void learn(ByteString links) {
+        ConfigurationChain longer = configurations().extendedBy(links, signatures());
+        if (longer.newest().number() > configurations().newest().number()) {
+            route(longer);
+        }
+    }
+
+    @Override
+    public void linked(int replicaId, Connection connection) {
+        restore(replicaId);
+        synchronized (lastProbe) {
+            connection.send(FrameKind.PROBE, LinkCodec.encode(lastProbe.get()));
+        }
+    }
+
+    @Override
+    public void unlinked(int replicaId) {
+        reports.remove(replicaId);
+        client().ifPresent(open -> open.unlinked(replicaId));
+    }
+
+    @Override
+    public boolean routesToLeader() {
+        return true;
+    }
+
+    @Override
+    public boolean isLinked(int replica) {
+        return transport.connection(replica, lane).isPresent();
+    }
+
+    @Override
+    public void fromReplica(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+        switch (kind) {
+            case CONFIGURATIONS -> learn(payload);
+            case EVIDENCE -> judge(payload);
+
+            case BACKUP -> {
+                BackupResponse response = Wire.parse(BackupResponse.getDefaultInstance(), payload);
+                Optional.ofNullable(backupCalls.get(replicaId))
+                        .filter(call -> call.number == response.getNumber())
+                        .ifPresent(call -> call.response.complete(response));
+            }
+            case REPORT -> onReport(replicaId, LinkCodec.report(payload));
+            default -> receive(replicaId, kind, payload);
+        }
+    }
+
+    @Override
+    public void afterFrames(Runnable task) {
+        afterReplies(task);
+    }
+
+    @Override
+    public ByteString heartbeat() {
+        searchIfLost(transport);
+        return LinkCodec.encode(configurations().newest().number());
+    }
+
+    @Override
+    public void detach(GroupClient closed) {
+        close();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        transport.close();
+        threads.release();
+    }
+}

@@ -1,0 +1,297 @@
+package org.kingcobra.bft.internal.remote;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.net.Connection;
+import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
+import org.kingcobra.bft.internal.runtime.Inbox;
+import org.kingcobra.bft.internal.runtime.Inbox.Input;
+import org.kingcobra.bft.internal.runtime.RunningReplica;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.wire.LinkEvent;
+import org.kingcobra.bft.internal.wire.LinkRead;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Limits;
+
+/** The clients that are connected to one replica. It runs on the transport's event loop. */
+final class ClientSessions {
+    static final int TOPICS_MAX = 256;
+    static final int TOPIC_BYTES_MAX = 256;
+
+    /** Subscriptions of all clients together, beyond the first few of each. */
+    private static final int SUBSCRIPTIONS_MAX = 1 << 15;
+
+    /** Subscriptions of one key's instances together, beyond the first few of each. */
+    private static final int SUBSCRIPTIONS_PER_KEY_MAX = 1 << 11;
+
+    private static final int TOPICS_GUARANTEED = 8;
+
+    /** The refusal of a key that the client policy does not serve. */
+    static final String NOT_PERMITTED = CoreStatus.CLIENT_NOT_PERMITTED + ": the group does not serve this key";
+
+    /** Sends a replica's answers as frames. */
+    record FrameSink(BiConsumer<FrameKind, ByteString> out) implements ReplySink {
+        @Override
+        public void receive(int replica, SignedReply reply) {
+            out.accept(FrameKind.REPLY, reply.toByteString());
+        }
+
+        @Override
+        public void notice(int replica, Notice notice) {
+            if (notice instanceof Notice.ReadReply read) {
+                out.accept(FrameKind.READ_REPLY, LinkCodec.encode(read));
+            } else if (notice instanceof Notice.Busy busy) {
+                out.accept(FrameKind.BUSY, LinkCodec.encode(busy));
+            } else if (notice instanceof Notice.Leader leader) {
+                out.accept(FrameKind.LEADER, LinkCodec.encode(leader.hint()));
+            }
+        }
+    }
+
+    /** One instance of a client. Its answers leave on its newest open connection. */
+    private static final class Session implements Inbox.Sender {
+        volatile Connection connection;
+        final ArrayDeque<Connection> connections = new ArrayDeque<>();
+        final ReplySink sink;
+        final Map<String, ReplySink> topics = new HashMap<>();
+        final Set<ReplicaFault> sentProofs = new HashSet<>();
+        long configuration;
+        volatile boolean isPermitted;
+        private final ConnectedKey key;
+
+        Session(Connection first, ConnectedKey key) {
+            this.key = key;
+            connection = first;
+            sink = new FrameSink((kind, payload) -> connection.send(kind, payload));
+        }
+
+        @Override
+        public void sentForgery() {
+            ban("it sent an envelope with an invalid signature");
+        }
+
+        void ban(String reason) {
+            key.isBanned = true;
+            connection.banKey(reason);
+        }
+
+        @Override
+        public boolean isBanned() {
+            return key.isBanned;
+        }
+    }
+
+    /** The counts and the ban that the connected instances of one key share. */
+    private static final class ConnectedKey {
+        int instances;
+        int subscriptions;
+        volatile boolean isBanned;
+    }
+
+    private final RunningReplica replica;
+    private final Supplier<ConfigurationChain> chain;
+    private final Map<ClientInstance, Session> sessions = new HashMap<>();
+    private final Map<ClientId, ConnectedKey> keys = new HashMap<>();
+    private int subscriptions;
+
+    ClientSessions(RunningReplica replica, Supplier<ConfigurationChain> chain) {
+        this.replica = replica;
+        this.chain = chain;
+    }
+
+    /** On HELLO: asks the client policy. A replica without a state admits everybody, and asks again each second. */
+    void admit(Connection connection, Consumer<Optional<String>> verdict) {
+        ClientId key = connection.key();
+        if (!replica.afterInputs(
+                node -> verdict.accept(node.host().permits(key) ? Optional.empty() : Optional.of(NOT_PERMITTED)))) {
+            verdict.accept(Optional.empty());
+        }
+    }
+
+    /** Refuses one instance too many of a key. The instances that are connected stay. */
+    Optional<String> refusal(Connection connection) {
+        ConnectedKey key = keys.get(connection.key());
+        boolean isOneTooMany = connection.hello().getLane() == Lane.CLIENT_LANE
+                && key != null
+                && key.instances >= Limits.CONNECTED_INSTANCES_MAX
+                && !sessions.containsKey(instanceOf(connection));
+        return isOneTooMany
+                ? Optional.of("this key has " + Limits.CONNECTED_INSTANCES_MAX
+                        + " connected instances, which is the limit: close one, or use another key")
+                : Optional.empty();
+    }
+
+    private static ClientInstance instanceOf(Connection connection) {
+        return new ClientInstance(connection.key(), connection.hello().getSession());
+    }
+
+    /** A monitor has no session: it only probes. */
+    void open(Connection connection) {
+        if (connection.hello().getLane() != Lane.CLIENT_LANE) {
+            return;
+        }
+        if (replica.replies().isReplica(connection.key())) {
+            connection.close("expected a client with a key that is no replica's");
+            return;
+        }
+        Session session = sessions.computeIfAbsent(instanceOf(connection), instance -> {
+            ConnectedKey key = keys.computeIfAbsent(instance.client(), unused -> new ConnectedKey());
+            key.instances++;
+            return new Session(connection, key);
+        });
+        session.connections.add(connection);
+        session.connection = connection;
+        session.configuration = Math.max(0, connection.hello().getConfiguration());
+        session.sentProofs.clear();
+        replica.replies().attach(instanceOf(connection), session.sink);
+        inform(session, replica.peerLog().proofs());
+    }
+
+    void close(Connection connection) {
+        Session session = sessions.get(instanceOf(connection));
+        if (session == null || !session.connections.remove(connection)) {
+            return;
+        }
+        if (!session.connections.isEmpty()) {
+            session.connection = session.connections.getLast();
+        } else {
+            sessions.remove(instanceOf(connection));
+            if (--session.key.instances == 0) {
+                keys.remove(connection.key());
+            }
+            replica.replies().detach(instanceOf(connection), session.sink);
+            session.topics.forEach(replica.replies()::unsubscribe);
+            subscriptions -= session.topics.size();
+            session.key.subscriptions -= session.topics.size();
+        }
+    }
+
+    /** Sends each client the configurations and the proofs that it lacks, and disconnects those that lost their permit. */
+    void informAll() {
+        checkPermissions(List.copyOf(sessions.values()));
+        List<ReplicaFault> proofs = replica.peerLog().proofs();
+        sessions.values().forEach(session -> inform(session, proofs));
+    }
+
+    private void inform(Session session, List<ReplicaFault> proofs) {
+        ConfigurationChain known = chain.get();
+        if (session.configuration < known.newest().number()) { // One page; the client's heartbeat asks for the next.
+            session.connection.send(FrameKind.CONFIGURATIONS, known.linksAfter(session.configuration));
+        } else {
+            proofs.stream()
+                    .filter(session.sentProofs::add)
+                    .forEach(proof -> session.connection.send(FrameKind.EVIDENCE, proof.evidence()));
+        }
+    }
+
+    /** A monitor has no session, so its frames are dropped. */
+    void receive(Connection connection, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+        Session session = sessions.get(instanceOf(connection));
+        if (session == null || !session.connections.contains(connection)) {
+            return;
+        }
+        switch (kind) {
+            case HEARTBEAT -> session.configuration = Math.max(session.configuration, LinkCodec.number(payload));
+            case REQUEST -> request(session, payload);
+            case READ -> read(session, Wire.parse(LinkRead.getDefaultInstance(), payload));
+            case SUBSCRIBE ->
+                subscribe(session, LinkCodec.atMost(payload, TOPIC_BYTES_MAX).toStringUtf8());
+            case UNSUBSCRIBE ->
+                unsubscribe(session, LinkCodec.atMost(payload, TOPIC_BYTES_MAX).toStringUtf8());
+            default -> throw LinkCodec.unexpected(kind);
+        }
+    }
+
+    /** A connection carries the envelopes of its own key only. So the policy and a ban reach the key that pays for them. */
+    private void request(Session session, ByteString envelope) {
+        if (EnvelopeCheck.names(envelope, session.connection.key())) {
+            replica.receive(new Input.Request(Inbox.CLIENTS, envelope, session));
+        } else {
+            session.ban("it sent a request that is no envelope of its own key");
+        }
+    }
+
+    private void read(Session session, LinkRead read) throws InvalidProtocolBufferException {
+        RequestedOperation query = new RequestedOperation(
+                read.getService(), LinkCodec.atMost(read.getQuery(), Limits.UNORDERED_QUERY_BYTES_MAX));
+        replica.receive(new Input.Query(new PendingReads.ReadRequest(
+                session.connection.key(),
+                read.getMinimum(),
+                query,
+                answer -> replica.replies().notice(session.sink, new Notice.ReadReply(read.getNumber(), answer)))));
+    }
+
+    private void subscribe(Session session, String topic) {
+        if (session.topics.containsKey(topic)) {
+            return;
+        }
+        boolean hasRoom = subscriptions < SUBSCRIPTIONS_MAX && session.key.subscriptions < SUBSCRIPTIONS_PER_KEY_MAX;
+        if (session.topics.size() >= (hasRoom ? TOPICS_MAX : TOPICS_GUARANTEED)) {
+            session.connection.close("it subscribes to too many topics");
+            return;
+        }
+        ReplySink sink = (from, reply) -> {
+            if (session.isPermitted) {
+                session.connection.send(
+                        FrameKind.EVENT,
+                        LinkEvent.newBuilder()
+                                .setTopic(topic)
+                                .setReply(reply)
+                                .build()
+                                .toByteString());
+            }
+        };
+        session.topics.put(topic, sink);
+        subscriptions++;
+        session.key.subscriptions++;
+        replica.replies().subscribe(topic, sink);
+        if (session.topics.size() == 1) {
+            checkPermissions(List.of(session));
+        }
+    }
+
+    /** Events go to permitted clients only. The node itself checks commands and reads. */
+    private void checkPermissions(List<Session> some) {
+        if (some.isEmpty()) {
+            return;
+        }
+        var unused = replica.afterInputs(
+                Inbox.OWN,
+                node -> some.forEach(session -> {
+                    session.isPermitted = node.host().permits(session.connection.key());
+                    if (!session.isPermitted) {
+                        session.connection.closeSoon(NOT_PERMITTED);
+                    }
+                }));
+    }
+
+    private void unsubscribe(Session session, String topic) {
+        ReplySink sink = session.topics.remove(topic);
+        if (sink != null) {
+            subscriptions--;
+            session.key.subscriptions--;
+            replica.replies().unsubscribe(topic, sink);
+        }
+    }
+}

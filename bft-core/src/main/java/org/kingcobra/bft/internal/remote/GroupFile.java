@@ -1,0 +1,258 @@
+package org.kingcobra.bft.internal.remote;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.schema.FailsafeSchema;
+
+/** Reads and writes {@code group.yaml}. Every scalar is read as text, and an unknown field is an error. */
+final class GroupFile {
+    private static final String HEADER = """
+# A KingCobra group (docs/network.md). This file holds no secret.
+# The group id covers 'genesis' and 'rules', so they cannot be edited.
+""";
+
+    private GroupFile() {}
+
+    static GroupConfig read(Path file) {
+        if (Files.isDirectory(file)) {
+            throw new GroupStartException(
+                    "expected a file such as " + file.resolve(GroupConfig.FILE_NAME) + ", got a folder");
+        }
+        LoadSettings settings = LoadSettings.builder()
+                .setSchema(new FailsafeSchema())
+                .setLabel(file.toString())
+                .setMaxAliasesForCollections(0)
+                .build();
+        try (InputStream input = Files.newInputStream(file)) {
+            // Nodes, not objects: the library's constructor throws a NullPointerException on an empty document.
+            return decode(
+                    new Section(
+                            "the file",
+                            new Compose(settings).composeInputStream(input).orElse(null)),
+                    Optional.ofNullable(file.getParent()).orElse(Path.of(".")));
+        } catch (IOException e) {
+            throw new GroupStartException("cannot read " + file + ", which 'kingcobra init' writes: " + e, e);
+        } catch (StackOverflowError e) { // The library has no limit of depth.
+            throw new GroupStartException(file + ": expected fewer levels of nesting", e);
+        } catch (YamlEngineException | IllegalArgumentException e) {
+            throw new GroupStartException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static GroupConfig decode(Section all, Path folder) {
+        Section first = all.section("genesis");
+        SortedMap<Integer, ClientId> keys = first.section("keys").entries(GroupFile::number, GroupFile::key);
+        List<ClientId> authority = first.optionalText("authority").stream()
+                .flatMap(Splitter.on(' ')::splitToStream)
+                .map(GroupFile::key)
+                .toList();
+        int threshold = first.optionalText("threshold").map(GroupFile::number).orElse(authority.size());
+        Genesis genesis = new Genesis(bytes(first.text("nonce")), List.copyOf(keys.values()), authority, threshold)
+                .withStandbys(first.optionalText("standbys").stream()
+                        .flatMap(Splitter.on(' ')::splitToStream)
+                        .map(GroupFile::key)
+                        .toList());
+        checkArgument(
+                bytes(all.text("group")).equals(genesis.groupId().bytes()),
+                "expected the genesis that the group id covers: restore the file");
+        Section limits = all.section("rules");
+        GroupConfig.Rules rules = new GroupConfig.Rules(
+                number(limits.text("window")),
+                number(limits.text("checkpointInterval")),
+                number(limits.text("clientsMax")),
+                number(limits.text("rememberedBytesMax")),
+                number(limits.text("pageBytes")),
+                number(limits.text("batchEnvelopesMax")),
+                number(limits.text("envelopeBytesMax")));
+        GroupConfig config = new GroupConfig(
+                genesis,
+                chain(genesis, all),
+                rules,
+                all.section("replicas").entries(GroupFile::number, Address::parse),
+                all.section("clients").entries(name -> name, GroupFile::key),
+                all.section("services").entries(name -> name, value -> value),
+                folder,
+                all.optionalText("history").map(text -> new Digest(bytes(text))));
+        for (Section read : List.of(all, first, limits)) {
+            checkArgument(read.fields.isEmpty(), "found unknown fields in %s: %s", read.name, read.fields.keySet());
+        }
+        return config;
+    }
+
+    private static ConfigurationChain chain(Genesis genesis, Section all) {
+        ConfigurationChain chain = ConfigurationChain.of(genesis);
+        if (all.fields.containsKey("chain")) {
+            for (var page : all.section("chain")
+                    .entries(GroupFile::number, Base64.getDecoder()::decode)
+                    .entrySet()) {
+                chain = chain.extendedBy(ByteString.copyFrom(page.getValue()), Ed25519.fastest());
+                checkArgument(
+                        chain.newest().number() == page.getKey(),
+                        "expected 'chain' to prove configuration %s: restore the file",
+                        page.getKey());
+            }
+        }
+        return chain;
+    }
+
+    /** Pages of links, by the last configuration that each proves. */
+    private static Map<Long, String> pages(GroupConfig config) {
+        ConfigurationChain proven = ConfigurationChain.of(config.genesis());
+        SortedMap<Long, ByteString> pages = config.chain().pages();
+        for (ByteString page : pages.values()) {
+            proven = proven.extendedBy(page, Ed25519.fastest());
+        }
+        checkArgument(proven.equals(config.chain()), "expected a chain whose links are signed");
+        return Maps.transformValues(pages, page -> Base64.getEncoder().encodeToString(page.toByteArray()));
+    }
+
+    static void write(GroupConfig config, Path file) {
+        Map<String, Object> first = new LinkedHashMap<>();
+        first.put("nonce", hex(config.genesis().nonce()));
+        List<ClientId> authority = config.genesis().authorityKeys();
+        if (!authority.isEmpty()) {
+            first.put("authority", authority.stream().map(key -> hex(key.key())).collect(Collectors.joining(" ")));
+        }
+        if (authority.size() > 1) {
+            first.put("threshold", config.genesis().authorityThreshold());
+        }
+        first.put(
+                "keys",
+                Maps.transformValues(
+                        Configuration.first(config.genesis().replicas()).members(),
+                        holder -> hex(holder.key().key())));
+        if (!config.genesis().standbys().isEmpty()) {
+            first.put(
+                    "standbys",
+                    config.genesis().standbys().stream()
+                            .map(key -> hex(key.key()))
+                            .collect(Collectors.joining(" ")));
+        }
+        Map<String, Object> rules = new LinkedHashMap<>();
+        rules.put("window", config.rules().window());
+        rules.put("checkpointInterval", config.rules().checkpointInterval());
+        rules.put("clientsMax", config.rules().clientsMax());
+        rules.put("rememberedBytesMax", config.rules().rememberedBytesMax());
+        rules.put("pageBytes", config.rules().pageBytes());
+        rules.put("batchEnvelopesMax", config.rules().batchEnvelopesMax());
+        rules.put("envelopeBytesMax", config.rules().envelopeBytesMax());
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("group", hex(config.genesis().groupId().bytes()));
+        config.history().ifPresent(history -> all.put("history", history.toString()));
+        all.put("replicas", Maps.transformValues(config.addresses(), Address::toString));
+        all.put("clients", Maps.transformValues(config.clients(), key -> hex(key.key())));
+        all.put("services", config.services());
+        all.put("genesis", first);
+        all.put("rules", rules);
+        if (config.chain().newest().number() > 0) {
+            all.put("chain", pages(config));
+        }
+        String text = new Dump(DumpSettings.builder()
+                        .setDefaultFlowStyle(FlowStyle.BLOCK)
+                        .build())
+                .dumpToString(all);
+        try {
+            GroupFolder.replace(file, ByteString.copyFromUtf8(HEADER + text));
+        } catch (IOException e) {
+            throw new GroupStartException("cannot write " + file + ": " + e, e);
+        }
+    }
+
+    private static String hex(ByteString bytes) {
+        return HexFormat.of().formatHex(bytes.toByteArray());
+    }
+
+    private static ByteString bytes(String text) {
+        checkArgument(text.matches("\\p{XDigit}{64}"), "expected 64 hexadecimal digits, got '%s'", text);
+        return ByteString.fromHex(text);
+    }
+
+    private static ClientId key(String text) {
+        return new ClientId(bytes(text));
+    }
+
+    private static int number(String text) {
+        checkArgument(text.matches("0|[1-9]\\d*"), "expected a whole number, got '%s'", text);
+        return Integer.parseInt(text);
+    }
+
+    /** A mapping. Reading a field removes it, so the unknown ones are left. */
+    private static final class Section {
+        final String name;
+        final Map<String, Node> fields = new TreeMap<>();
+
+        Section(String name, @Nullable Node content) {
+            this.name = name;
+            if (!(content instanceof MappingNode mapping)) {
+                throw new IllegalArgumentException("expected " + name + " to be a mapping of names to values");
+            }
+            for (NodeTuple field : mapping.getValue()) {
+                checkArgument(
+                        field.getKeyNode() instanceof ScalarNode key
+                                && fields.put(key.getValue(), field.getValueNode()) == null,
+                        "expected plain names in %s, and no duplicate key: see line %s",
+                        name,
+                        field.getKeyNode().getStartMark().orElseThrow().getLine() + 1);
+            }
+        }
+
+        Section section(String field) {
+            return new Section("'" + field + "'", fields.remove(field));
+        }
+
+        Optional<String> optionalText(String field) {
+            return fields.containsKey(field) ? Optional.of(text(field)) : Optional.empty();
+        }
+
+        String text(String field) {
+            if (fields.remove(field) instanceof ScalarNode value) {
+                return value.getValue();
+            }
+            throw new IllegalArgumentException("expected a value for '" + field + "' in " + name);
+        }
+
+        <K, V> SortedMap<K, V> entries(Function<String, K> keys, Function<String, V> values) {
+            SortedMap<K, V> entries = new TreeMap<>();
+            List.copyOf(fields.keySet()).forEach(field -> entries.put(keys.apply(field), values.apply(text(field))));
+            return entries;
+        }
+    }
+}

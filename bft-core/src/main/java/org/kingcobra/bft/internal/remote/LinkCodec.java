@@ -1,0 +1,195 @@
+package org.kingcobra.bft.internal.remote;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.net.Connection;
+import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.LinkBusy;
+import org.kingcobra.bft.internal.wire.LinkChainHead;
+import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.wire.LinkLeader;
+import org.kingcobra.bft.internal.wire.LinkMark;
+import org.kingcobra.bft.internal.wire.LinkRead;
+import org.kingcobra.bft.internal.wire.LinkReadReply;
+import org.kingcobra.bft.internal.wire.LinkReport;
+import org.kingcobra.bft.internal.wire.LinkService;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.FormatVersion;
+
+/** The payloads of link.proto. A decoder throws {@link InvalidProtocolBufferException} for any bytes that are malformed. */
+public final class LinkCodec {
+    private LinkCodec() {}
+
+    static LinkHello.Builder hello(FormatVersion newest, ConfigurationChain chain) {
+        return LinkHello.newBuilder()
+                .setOldestFormat(FormatVersion.V1.number())
+                .setNewestFormat(newest.number())
+                .setConfiguration(chain.newest().number());
+    }
+
+    static ByteString encode(long number) {
+        return ByteString.copyFrom(Longs.toByteArray(number));
+    }
+
+    static LinkMark encode(ReadMark mark) {
+        return LinkMark.newBuilder()
+                .setMembership(mark.membership())
+                .setAccepted(mark.accepted())
+                .setExecuted(mark.executed())
+                .build();
+    }
+
+    static ByteString encode(Notice.ReadReply read) {
+        LinkReadReply.Builder encoded = LinkReadReply.newBuilder()
+                .setNumber(read.number())
+                .setMark(encode(read.answer().mark()))
+                .setDigest(read.answer().digest().bytes());
+        read.answer().result().ifPresent(encoded::setResult);
+        return encoded.build().toByteString();
+    }
+
+    static ByteString encode(Notice.Busy busy) {
+        return LinkBusy.newBuilder()
+                .setFirstOperation(busy.firstOperation())
+                .setReason(busy.reason())
+                .build()
+                .toByteString();
+    }
+
+    static ByteString encode(LeaderHint hint) {
+        return LinkLeader.newBuilder()
+                .setMembership(hint.membership())
+                .setRegency(hint.regency())
+                .setLeader(hint.leader())
+                .build()
+                .toByteString();
+    }
+
+    static ByteString encode(ClientEffect.SendRead<?> read) {
+        return LinkRead.newBuilder()
+                .setNumber(read.number())
+                .setMinimum(read.minimum())
+                .setService(read.query().service())
+                .setQuery(read.query().payload())
+                .build()
+                .toByteString();
+    }
+
+    static ByteString encode(ReplicaMonitor.ChainHead head) {
+        return LinkChainHead.newBuilder()
+                .setSequence(head.sequence())
+                .setChainHead(head.head().bytes())
+                .build()
+                .toByteString();
+    }
+
+    static ReplicaMonitor.ChainHead chainHead(ByteString payload) throws InvalidProtocolBufferException {
+        LinkChainHead head = Wire.parse(LinkChainHead.getDefaultInstance(), payload);
+        return new ReplicaMonitor.ChainHead(head.getSequence(), new Digest(sized(head.getChainHead(), Digest.BYTES)));
+    }
+
+    static String encode(Health health) {
+        return health.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** A state that only a later release knows counts as one in which the replica does not vote. */
+    static Health health(String name) {
+        return Stream.of(Health.values())
+                .filter(known -> encode(known).equals(name))
+                .findFirst()
+                .orElse(Health.NOT_VOTING);
+    }
+
+    static long number(ByteString payload) throws InvalidProtocolBufferException {
+        return Longs.fromByteArray(sized(payload, Long.BYTES).toByteArray());
+    }
+
+    static ReadMark mark(LinkMark mark) {
+        return new ReadMark(mark.getMembership(), mark.getAccepted(), mark.getExecuted());
+    }
+
+    public static Notice readReply(ByteString payload) throws InvalidProtocolBufferException {
+        LinkReadReply read =
+                Wire.parse(LinkReadReply.getDefaultInstance(), atMost(payload, 2 * PendingReads.RESULT_BYTES_MAX));
+        return new Notice.ReadReply(
+                read.getNumber(),
+                new ReadResponse(
+                        mark(read.getMark()),
+                        new Digest(sized(read.getDigest(), Digest.BYTES)),
+                        read.hasResult() ? Optional.of(read.getResult()) : Optional.empty()));
+    }
+
+    public static Notice busy(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
+        LinkBusy busy = Wire.parse(LinkBusy.getDefaultInstance(), payload);
+        return new Notice.Busy(client, busy.getFirstOperation(), Connection.printable(busy.getReason()));
+    }
+
+    public static Notice leader(ByteString payload) throws InvalidProtocolBufferException {
+        LinkLeader hint = Wire.parse(LinkLeader.getDefaultInstance(), payload);
+        return new Notice.Leader(new LeaderHint(hint.getMembership(), hint.getRegency(), hint.getLeader()));
+    }
+
+    public static LinkReport report(ByteString payload) throws InvalidProtocolBufferException {
+        LinkReport report = Wire.parse(LinkReport.getDefaultInstance(), payload);
+        var unused = sized(report.getChainHead(), Digest.BYTES);
+        var unusedHistory = sized(report.getHistory(), report.getHistory().isEmpty() ? 0 : Digest.BYTES);
+        return report;
+    }
+
+    static ByteString sized(ByteString bytes, int size) throws InvalidProtocolBufferException {
+        if (bytes.size() != size) {
+            throw new InvalidProtocolBufferException("expected " + size + " bytes, got " + bytes.size());
+        }
+        return bytes;
+    }
+
+    static ByteString atMost(ByteString bytes, int size) throws InvalidProtocolBufferException {
+        if (bytes.size() > size) {
+            throw new InvalidProtocolBufferException("expected at most " + size + " bytes, got " + bytes.size());
+        }
+        return bytes;
+    }
+
+    static InvalidProtocolBufferException unexpected(FrameKind kind) {
+        return new InvalidProtocolBufferException("expected no frame of kind " + kind + " on this connection");
+    }
+
+    static LinkService encode(ServiceStatus service) {
+        return LinkService.newBuilder()
+                .setTag(service.tag())
+                .setName(service.name())
+                .setOldestVersion(service.oldestVersion())
+                .setNewestVersion(service.newestVersion())
+                .setVersionInForce(service.versionInForce())
+                .setSince(service.sinceSequence())
+                .addAllAwaitedVoters(service.awaitedVoters())
+                .build();
+    }
+
+    static ServiceStatus service(LinkService service) {
+        return new ServiceStatus(
+                service.getTag(),
+                service.getName(),
+                service.getOldestVersion(),
+                service.getNewestVersion(),
+                service.getVersionInForce(),
+                service.getSince(),
+                service.getAwaitedVotersList());
+    }
+}

@@ -1,0 +1,548 @@
+package org.kingcobra.bft.internal.remote;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.net.InetAddresses;
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.backup.LogOwner;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.log.FileDescriptors;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.net.NetworkThreads;
+import org.kingcobra.bft.internal.net.TlsContexts;
+import org.kingcobra.bft.internal.net.Transport;
+import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.internal.runtime.HeapShares;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.Inbox;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.runtime.ReplicaClocks;
+import org.kingcobra.bft.internal.runtime.ReplicaDisk;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
+import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.internal.runtime.RunningReplica;
+import org.kingcobra.bft.internal.runtime.Workers;
+import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.wire.LinkHistory;
+import org.kingcobra.bft.internal.wire.LinkWitness;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.StateImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The life of one replica on the network: its folder, its port, its first boot, its history, its clock and its stop. */
+final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkReplica.class);
+    private static final long TIMER_MILLIS = 50;
+
+    /** How long a start waits for a peer that neither answers nor refuses connections. */
+    private static final Duration WITNESS_GRACE = Duration.ofSeconds(5);
+
+    /** Its own commands never time out: one that was given up would hold the floor below a later REJOIN. */
+    private static final ClientOptions OWN_CLIENT = ReplicaHandle.OWN_CLIENT.withTimeouts(250, Integer.MAX_VALUE);
+
+    final ReplicaEndpoint endpoint;
+    private final RunningReplica replica;
+    private final BootWitness boots;
+    private final HistoryWatch histories;
+    private final ReplicaDisk disk;
+    private final UnaryOperator<Links> wrapper;
+    private final ReplicaClocks clock;
+    private final NetworkThreads threads =
+            new NetworkThreads(HeapShares.ofThisMachine(1).frames());
+    private final Workers workers = new Workers();
+    private final Executor bootWork = MoreExecutors.newSequentialExecutor(workers);
+    private final AtomicBoolean isStopping = new AtomicBoolean();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+
+    /** The newest vote of this replica that each peer has shown, until it is compared with the log. */
+    private final Map<Integer, Certificate> shownVotes = new ConcurrentHashMap<>();
+
+    /** The newest vote of each peer in the files that this replica has set aside. */
+    private volatile Map<Integer, Certificate> setAsideVotes = Map.of();
+
+    /** When the peers could first connect. */
+    private volatile long startNanos;
+
+    /** Whether the peers have had their chance to show that its folder is outdated. Until then it orders nothing. */
+    private volatile boolean isCleared;
+
+    private volatile Optional<String> failure = Optional.empty();
+    private volatile boolean isRetired;
+
+    /**
+     * As of the timer's previous turn, so the timer never waits for the replica's lock. Clients begin once there is an
+     * agreed time, so no clock is read before the group has its services.
+     */
+    private volatile boolean takesPart;
+
+    private boolean hasReportedTime;
+
+    private NetworkReplica(
+            GroupConfig config,
+            Self member,
+            ReplicaSetup setup,
+            ConnectionLimits limits,
+            TlsContexts tls,
+            BootWitness boots,
+            UnaryOperator<Links> wrapper,
+            EngineSettings engine) {
+        this.wrapper = wrapper;
+        Transport.Settings settings = new Transport.Settings(
+                "replica " + member.replicaId(),
+                List.of(Lane.ORDER_LANE, Lane.STATE_LANE),
+                limits,
+                Math.max(config.rules().envelopeBytesMax(), 2 * Limits.UNORDERED_QUERY_BYTES_MAX));
+        this.boots = boots;
+        this.endpoint = new ReplicaEndpoint(
+                config, member, setup, workers, this, handler -> new Transport(threads, tls, settings, handler));
+        this.replica = endpoint.replica;
+
+        this.disk = setup.disk();
+        this.histories = new HistoryWatch(
+                member, boots, setup.order(), (peer, message) -> endpoint.send(peer, FrameKind.FOUNDING, message));
+        this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT.withSettings(engine));
+    }
+
+    static ReplicaServer join(
+            GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
+        InetSocketAddress address = listenAddress(config, id, options);
+        Self member =
+                new Self(config.genesis(), id, options.identity().orElseGet(() -> config.identity("replica-" + id)));
+        checkKey(config.chain(), id, member.identity().id());
+        Path data = options.data().orElse(GroupFolder.replica(config.keyFolder(), id));
+        ReplicaSetup setup = ReplicaSetup.networked(config, options, data, mounts);
+        TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity(), options.tls());
+        try {
+            NetworkReplica server = new NetworkReplica(
+                    config,
+                    member,
+                    setup,
+                    affordable(id, options.limits()),
+                    tls,
+                    new BootWitness(data, member, config.history()),
+                    wrapper,
+                    options.settings());
+            server.start(address);
+            return server;
+        } catch (IOException e) {
+            throw new GroupStartException(
+                    "replica " + id + " cannot use the folder " + data + ": "
+                            + (e instanceof FileSystemException ? e : e.getMessage()),
+                    e);
+        }
+    }
+
+    private static ConnectionLimits affordable(int id, ConnectionLimits wanted) {
+        long free = FileDescriptors.free();
+        ConnectionLimits limits = wanted.within(free);
+        if (limits.clients() < wanted.clients()) {
+            LOG.warn(
+                    "replica {} takes {} client connections instead of {}, because its process may open only {} more files: raise the limit (ulimit -n, or LimitNOFILE)",
+                    id,
+                    limits.clients(),
+                    wanted.clients(),
+                    free);
+        }
+        return limits;
+    }
+
+    /** A key that the chain does not know may have been added since. */
+    private static void checkKey(ConfigurationChain chain, int id, ClientId key) {
+        chain.lastWith(key).ifPresent(last -> {
+            if (last.replicaIdOf(key) != id) {
+                throw new GroupStartException(
+                        "expected the key of replica " + id + ", got that of replica " + last.replicaIdOf(key));
+            }
+            if (!chain.newest().key(id).orElse(key).equals(key)) {
+                throw new GroupStartException(
+                        "key " + key.abbreviated() + " was replaced: start replica " + id + " with its new key");
+            }
+        });
+    }
+
+    private static InetSocketAddress listenAddress(GroupConfig config, int id, ReplicaOptions options) {
+        Address address = options.listen()
+                .or(() -> Optional.ofNullable(config.addresses().get(id)))
+                .filter(known -> id >= 0 && id < GroupSize.MAX_REPLICAS)
+                .orElseThrow(() -> new GroupStartException(
+                        "expected one of the replica ids " + config.addresses().keySet() + ", got " + id));
+        String host = address.host();
+        boolean isLoopback = host.equals("localhost")
+                || (InetAddresses.isInetAddress(host)
+                        && InetAddresses.forString(host).isLoopbackAddress());
+        return isLoopback || options.listen().isPresent()
+                ? new InetSocketAddress(host, address.port())
+                : new InetSocketAddress(address.port());
+    }
+
+    private void start(InetSocketAddress address) {
+        boolean isStarted = false;
+        try {
+            endpoint.transport.bind(address);
+            GroupClient own = endpoint.open(replica.replies().identity(), OWN_CLIENT, new Room(Long.MAX_VALUE), 0);
+            own.connected();
+            replica.attach(own);
+            replica.replies().attach(own.instance(), own);
+            replica.onStop(() -> stopSoon(Optional.of(replica.stopReason())));
+            if (boots.wasDamaged()) {
+                replica.monitor().damaged("has replaced the damaged file boots/record in its folder");
+            }
+            if (boots.history().isEmpty()) {
+                LOG.info(
+                        "replica {} has an empty folder, and asks its peers whether the group has started before",
+                        id());
+                endpoint.followChain(endpoint.configurations());
+            } else {
+                load();
+            }
+            startNanos = System.nanoTime();
+            endpoint.transport.start();
+            workers.every(this::onTimer, TIMER_MILLIS);
+            isStarted = true;
+        } catch (IOException e) {
+            throw new GroupStartException("replica " + id() + " " + e.getMessage(), e);
+        } finally {
+            if (!isStarted) {
+                crash();
+            }
+        }
+    }
+
+    /** Starts the replica from its folder, in the folder's history. */
+    private void load() throws IOException {
+        Digest history = boots.history().orElseThrow();
+        replica.replies().enter(history);
+        replica.start();
+        replica.awaitReplay();
+        setAsideVotes =
+                disk.setAsideCertificates(new LogOwner(endpoint.genesis().groupId(), id(), history));
+    }
+
+    private void onTimer() {
+        guarded(this::advance);
+        if (isCleared
+                && replica.afterInputs(
+                        Inbox.OWN,
+                        node -> takesPart = node.takesPart() && node.host().hasServices())
+                && takesPart) {
+            if (!hasReportedTime) {
+                hasReportedTime = true;
+                markStart();
+                clock.reportNowUnlessClosed();
+            }
+            clock.onTimer(System.nanoTime());
+        }
+    }
+
+    private void markStart() {
+        try {
+            var unused = replica.submitAsReplica(CoreCommands.started(endpoint.session));
+        } catch (ClientException e) {
+            LOG.debug("replica {} ended before it could mark its start", id());
+        }
+    }
+
+    /** A step that may use the replica's folder. */
+    private interface FolderTask {
+        void run() throws IOException;
+    }
+
+    @SuppressWarnings("IllegalCatch") // A thread boundary: a service's constructor may throw anything.
+    private void guarded(FolderTask task) {
+        try {
+            task.run();
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error("replica {} cannot start", id(), e);
+            stopSoon(Optional.of("it could not start: " + e));
+        }
+    }
+
+    /** Acts on what the peers have said: finds the history, starts in it, and leaves it if it is not the group's. */
+    private synchronized void advance() throws IOException {
+        if (isStopping.get()) {
+            return;
+        }
+        Configuration group = endpoint.configurations().newest();
+        boolean hasWaited = isCleared || hasWaited();
+        if (boots.isPending()) {
+            boots.decide(hasWaited, endpoint.sequence() > 0, group.number() > 0);
+        }
+        if (!boots.isPending()) {
+            histories.advance(group, hasWaited);
+        }
+        if (boots.history().isEmpty()) {
+            return;
+        }
+        if (!replica.isStarted()) {
+            load();
+            endpoint.transport.linkedReplicas().forEach(this::announceHistory);
+        }
+        replica.monitor().setOutnumbered(histories.isOutnumbered(group));
+        histories.reasonToStop(group).ifPresent(reason -> {
+            replica.close(); // In good order, so that its log holds all votes in mode ASYNC too.
+            endpoint.transport
+                    .linkedReplicas()
+                    .forEach(this::announceHistory); // So that 'status' can say why it is gone.
+            replica.halt(reason);
+        });
+        compareShownVotes();
+        if (hasWaited && !isCleared && replica.isRunning()) {
+            isCleared = true;
+            endpoint.transport.linkedReplicas().forEach(replica::linked);
+        }
+    }
+
+    /** Whether each peer has answered or is out of reach, or the grace period is over. */
+    private boolean hasWaited() {
+        return System.nanoTime() - startNanos > WITNESS_GRACE.toNanos()
+                || endpoint.configurations().newest().voters().stream()
+                        .filter(peer -> peer != id())
+                        .allMatch(peer -> (histories.hasHeard(peer) && (!boots.isPending() || boots.hasHeard(peer)))
+                                || !endpoint.transport.problem(peer).isEmpty());
+    }
+
+    /** On a vote of its own that its files lack: set them aside, and rejoin as a new incarnation. */
+    private void compareShownVotes() throws IOException {
+        for (int peer : List.copyOf(shownVotes.keySet())) {
+            Certificate vote = requireNonNull(shownVotes.remove(peer));
+            if (replica.isRunning() && replica.inspectNode(node -> node.hasForgotten(vote))) {
+                replica.end();
+                replica.distrustFiles(ReplicaDisk.forgotten(vote));
+                load();
+                endpoint.transport.linkedReplicas().forEach(replica::linked);
+            }
+        }
+    }
+
+    @Override
+    public void announceHistory(int peer) {
+        Consumer<Optional<Certificate>> announce = logged -> {
+            LinkHistory.Builder own = histories.announcement();
+            Stream.concat(logged.stream(), Stream.ofNullable(setAsideVotes.get(peer)))
+                    .max(Comparator.comparingLong(Certificate::sequence))
+                    .ifPresent(vote -> own.setYourVote(MessageCodec.encode(vote)));
+            endpoint.send(peer, FrameKind.HISTORY, own.build().toByteString());
+        };
+        if (!replica.afterInputs(Inbox.OWN, node -> announce.accept(node.newestSignedBy(peer)))) {
+            announce.accept(Optional.empty());
+        }
+    }
+
+    @Override
+    public void onHistory(int peer, LinkHistory announcement) {
+        bootWork.execute(() -> {
+            MessageCodec.decodeCertificate(announcement.getYourVote()).ifPresent(vote -> shownVotes.put(peer, vote));
+            histories.onAnnouncement(peer, announcement);
+            guarded(this::advance);
+        });
+    }
+
+    @Override
+    public void onFounding(int peer, ByteString message) {
+        bootWork.execute(() -> guarded(() -> histories.onFoundingMessage(peer, message)));
+    }
+
+    @Override
+    public void unlinked(int peer) {
+        bootWork.execute(() -> histories.onUnlinked(peer));
+    }
+
+    @Override
+    public Optional<Digest> history() {
+        return boots.history();
+    }
+
+    @Override
+    public Set<Integer> foreignPeers() {
+        return histories.foreignPeers();
+    }
+
+    @Override
+    public boolean isCleared() {
+        return isCleared;
+    }
+
+    @Override
+    public Links wrap(Links direct) {
+        return wrapper.apply(direct);
+    }
+
+    @Override
+    public ByteString bootToken() {
+        return boots.token();
+    }
+
+    @Override
+    public void witness(int replicaId, ClientId key, ByteString token) {
+        bootWork.execute(() -> {
+            try {
+                endpoint.send(
+                        replicaId,
+                        FrameKind.WITNESS,
+                        boots.witness(replicaId, key, token).toByteString());
+            } catch (IOException e) {
+                LOG.warn("replica {} cannot record the boot of replica {}: {}", id(), replicaId, e.toString());
+            }
+            guarded(() -> histories.onToken(replicaId, token));
+        });
+    }
+
+    @Override
+    public void hear(int replicaId, LinkWitness answer) {
+        bootWork.execute(() -> boots.hear(replicaId, answer));
+    }
+
+    @Override
+    public void afterBootFrames(Runnable task) {
+        bootWork.execute(task);
+    }
+
+    @Override
+    public void retired() {
+        isRetired = true;
+        LOG.info("replica {} has left the group, and stops", id());
+        stopSoon(Optional.empty());
+    }
+
+    @Override
+    public ReplicaMetrics metrics() {
+        return replica.monitor();
+    }
+
+    @Override
+    public int id() {
+        return replica.replicaId();
+    }
+
+    private boolean isReady() {
+        return !isStopping.get() && replica.isStarted() && replica.inspectNode(endpoint::isReady);
+    }
+
+    @Override
+    public boolean awaitReady(Duration timeout) throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        while (!isReady() || !endpoint.isLevel(replica.inspect(BatchExecutor::sequence))) {
+            if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(timeout) >= 0
+                    || stopped.await(TIMER_MILLIS, TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public ReplicaStatus status() {
+        return replica.isStarted()
+                ? replica.inspect(host -> new ReplicaStatus(
+                        id(), host.sequence(), host.chainHead(), host.stateRoots(), !isStopping.get(), isReady()))
+                : new ReplicaStatus(id(), 0, endpoint.genesis().groupId(), new TreeMap<>(), !isStopping.get(), false);
+    }
+
+    @Override
+    public <S extends Service, R> R inspect(Class<S> type, Function<S, R> view) {
+        return replica.inspect(host -> view.apply(host.service(type)));
+    }
+
+    @Override
+    public StateImage snapshot() {
+        return replica.inspect(host -> host.snapshot().copy());
+    }
+
+    @Override
+    public void renewCertificate() {
+        endpoint.transport.renewCertificate(true);
+    }
+
+    @Override
+    public Optional<String> awaitStop() throws InterruptedException {
+        stopped.await();
+        return failure;
+    }
+
+    @Override
+    public void crash() {
+        stopSoon(Optional.of("the program has crashed it"));
+        Uninterruptibles.awaitUninterruptibly(stopped);
+    }
+
+    @Override
+    public void close() {
+        stopSoon(Optional.empty());
+        Uninterruptibles.awaitUninterruptibly(stopped);
+    }
+
+    /** Any of its threads may ask for the stop, so a further one waits for them all. */
+    private void stopSoon(Optional<String> reason) {
+        if (!isStopping.getAndSet(true)) {
+            failure = reason;
+            new Thread(this::stop, "kingcobra-stop-" + id()).start();
+        }
+    }
+
+    private void stop() {
+        try (boots;
+                threads) {
+            synchronized (this) { // A start that is under way ends first.
+                if (failure.isEmpty() && !isRetired) {
+                    replica.handOver();
+                }
+                endpoint.transport.close();
+                if (failure.isEmpty()) {
+                    replica.close();
+                }
+                replica.stop(failure.orElse("it was closed"));
+            }
+            endpoint.client().ifPresent(GroupClient::close);
+            workers.close();
+        } finally {
+            stopped.countDown();
+        }
+    }
+}

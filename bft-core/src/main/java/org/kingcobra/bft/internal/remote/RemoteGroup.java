@@ -1,0 +1,302 @@
+package org.kingcobra.bft.internal.remote;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.security.SecureRandom;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.net.Transport;
+import org.kingcobra.bft.internal.runtime.ClientRuntime;
+import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
+import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.runtime.HeapShares;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.PeerLog;
+import org.kingcobra.bft.internal.runtime.Workers;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.LinkEvent;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A group as one {@link GroupClient} sees it through a transport: in an application, or in a replica. */
+abstract class RemoteGroup extends ClientRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
+
+    final GroupConfig config;
+    /** Tells this process from another one with the same key. */
+    final long session = new SecureRandom().nextLong();
+
+    private final Map<Integer, Long> sequences = new ConcurrentHashMap<>();
+    private final Map<String, Set<ReplySink>> topics = new ConcurrentHashMap<>();
+    private final Map<ClientId, ReplicaFault> proofs = new ConcurrentHashMap<>();
+    private volatile ConfigurationChain chain;
+    private volatile SortedMap<Integer, Transport.Route> routes = new TreeMap<>();
+    private volatile Optional<GroupClient> client = Optional.empty();
+    private volatile long sequence;
+
+    RemoteGroup(GroupConfig config, Workers workers) {
+        super(workers, HeapShares.ofThisMachine(1), config.rules().envelopeBytesMax());
+        this.config = config;
+        this.chain = config.chain();
+    }
+
+    /** Sends a frame to one replica, if it has a link. */
+    abstract void send(int replicaId, FrameKind kind, ByteString payload);
+
+    final void broadcast(FrameKind kind, ByteString payload) {
+        routes.keySet().forEach(replicaId -> send(replicaId, kind, payload));
+    }
+
+    final GroupClient open(Identity identity, ClientOptions options, Room room, long instance) {
+        GroupClient opened = new GroupClient(this, options, identity, room, new GroupClient.Numbering(instance, 1));
+        client = Optional.of(opened);
+        return opened;
+    }
+
+    final Optional<GroupClient> client() {
+        return client;
+    }
+
+    final SortedMap<Integer, Transport.Route> routes() {
+        return routes;
+    }
+
+    /** Routes the transport to these seats. An address that the group has ordered overrides that of the file. */
+    final void follow(ConfigurationChain newer, Map<Integer, Member> seats, Transport transport) {
+        SortedMap<Integer, Transport.Route> found = new TreeMap<>();
+        seats.forEach((replicaId, holder) -> address(replicaId, holder)
+                .ifPresent(address -> found.put(replicaId, new Transport.Route(holder.key(), address))));
+        sequences
+                .keySet()
+                .removeIf(replicaId ->
+                        !chain.newest().key(replicaId).equals(newer.newest().key(replicaId)));
+        chain = newer;
+        routes = found;
+        transport.route(found);
+    }
+
+    private Optional<Address> address(int replicaId, Member holder) {
+        try {
+            if (!holder.address().isEmpty()) {
+                return Optional.of(Address.parse(holder.address()));
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.warn("the address of replica {} is unusable, so move it: {}", replicaId, e.getMessage());
+        }
+        return Optional.ofNullable(config.addresses().get(replicaId));
+    }
+
+    /** Without links to f+1 replicas, the chain may be out of date. The file may know newer addresses. */
+    final void searchIfLost(Transport transport) {
+        if (transport.linkedReplicas().size() < chain.newest().size().oneCorrect()) {
+            config.addresses().values().stream()
+                    .filter(address -> routes.values().stream()
+                            .noneMatch(route -> route.address().equals(address)))
+                    .filter(this::isOfAnother)
+                    .forEach(transport::askForConfigurations);
+        }
+    }
+
+    /** Whether somebody else listens there. */
+    boolean isOfAnother(Address address) {
+        return true;
+    }
+
+    /** Repeats what the replica's earlier connection may have lost. */
+    final void restore(int replicaId) {
+        synchronized (topics) {
+            topics.keySet().forEach(topic -> send(replicaId, FrameKind.SUBSCRIBE, ByteString.copyFromUtf8(topic)));
+        }
+        sinks().forEach(sink -> sink.linked(replicaId));
+    }
+
+    private Stream<ReplySink> sinks() {
+        return Stream.concat(client.stream(), topics.values().stream().flatMap(Set::stream));
+    }
+
+    /** Runs the task when the client and its subscriptions have processed what has arrived. */
+    final void afterReplies(Runnable task) {
+        AtomicInteger left = new AtomicInteger(1);
+        Runnable done = () -> {
+            if (left.decrementAndGet() == 0) {
+                task.run();
+            }
+        };
+        sinks().forEach(sink -> {
+            left.incrementAndGet();
+            sink.afterReplies(done);
+        });
+        done.run();
+    }
+
+    final void receive(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+        if (kind == FrameKind.HEARTBEAT) {
+            reached(replicaId, LinkCodec.number(payload));
+        } else if (client.isPresent()) {
+            GroupClient receiver = client.get();
+            switch (kind) {
+                case REPLY -> receiver.receive(replicaId, Wire.parse(SignedReply.getDefaultInstance(), payload));
+                case BUSY -> receiver.notice(replicaId, LinkCodec.busy(receiver.instance(), payload));
+                case LEADER -> receiver.notice(replicaId, LinkCodec.leader(payload));
+                case READ_REPLY -> receiver.notice(replicaId, LinkCodec.readReply(payload));
+                case EVENT -> {
+                    LinkEvent event = Wire.parse(LinkEvent.getDefaultInstance(), payload);
+                    topics.getOrDefault(event.getTopic(), Set.of())
+                            .forEach(sink -> sink.receive(replicaId, event.getReply()));
+                }
+                default -> throw LinkCodec.unexpected(kind);
+            }
+        }
+    }
+
+    private synchronized void reached(int replicaId, long executed) {
+        sequences.put(replicaId, executed);
+        Configuration newest = chain.newest();
+        newest.voters().stream()
+                .map(voter -> sequences.getOrDefault(voter, 0L))
+                .sorted(Comparator.reverseOrder())
+                .skip(newest.size().f())
+                .findFirst()
+                .ifPresent(vouched -> sequence = vouched);
+    }
+
+    /** A sequence that a correct replica has executed: the (f+1)-th highest of the heartbeats. */
+    final long sequence() {
+        return sequence;
+    }
+
+    /** Whether Q-1 other voters have sent a heartbeat, and at most f of them were more than a window ahead. */
+    final synchronized boolean isLevel(long executed) {
+        Configuration newest = chain.newest();
+        return 1 + sequences.keySet().stream().filter(newest::votes).count()
+                        >= newest.size().quorum()
+                && executed + config.rules().window() >= sequence;
+    }
+
+    /** Keeps the first proof against each key. Evidence that proves nothing is a malformed frame. */
+    final void judge(ByteString evidence) throws InvalidProtocolBufferException {
+        ClientId convicted = BatchValidation.convicted(evidence, chain, signatures())
+                .orElseThrow(() -> new InvalidProtocolBufferException("expected evidence that convicts a replica"));
+        if (chain.newest().replicaIdOf(convicted) < 0) {
+            return; // A retired key may sign anything, and its seat may have a successor.
+        }
+        proofs.putIfAbsent(
+                convicted, PeerLog.fault(MessageCodec.decodeEvidence(evidence).orElseThrow(), evidence));
+    }
+
+    @Override
+    public List<ReplicaFault> reported() {
+        return proofs.values().stream()
+                .sorted(Comparator.comparingInt(ReplicaFault::replica))
+                .toList();
+    }
+
+    @Override
+    public void submitToAll(ByteString envelope) {
+        setTimer();
+        broadcast(FrameKind.REQUEST, envelope);
+    }
+
+    @Override
+    protected final Collection<GroupClient> openClients() {
+        return client.stream().toList();
+    }
+
+    @Override
+    public void submitTo(int replica, ByteString envelope) {
+        setTimer();
+        send(replica, FrameKind.REQUEST, envelope);
+    }
+
+    @Override
+    public void read(GroupClient reader, ClientEffect.SendRead<?> read) {
+        send(read.replica(), FrameKind.READ, LinkCodec.encode(read));
+    }
+
+    @Override
+    public void subscribe(String topic, ReplySink sink) {
+        ByteString name = ByteString.copyFromUtf8(topic);
+        synchronized (topics) {
+            checkArgument(
+                    name.size() <= ClientSessions.TOPIC_BYTES_MAX,
+                    "expected a topic of at most %s bytes",
+                    ClientSessions.TOPIC_BYTES_MAX);
+            checkState(
+                    topics.size() < ClientSessions.TOPICS_MAX || topics.containsKey(topic),
+                    "expected at most %s topics for one client: close a subscription",
+                    ClientSessions.TOPICS_MAX);
+            topics.computeIfAbsent(topic, unused -> new CopyOnWriteArraySet<>()).add(sink);
+            broadcast(FrameKind.SUBSCRIBE, name);
+        }
+    }
+
+    @Override
+    public void unsubscribe(String topic, ReplySink sink) {
+        synchronized (topics) {
+            Set<ReplySink> sinks = topics.get(topic);
+            if (sinks != null && sinks.remove(sink) && sinks.isEmpty()) {
+                topics.remove(topic);
+                broadcast(FrameKind.UNSUBSCRIBE, ByteString.copyFromUtf8(topic));
+            }
+        }
+    }
+
+    @Override
+    public Genesis genesis() {
+        return config.genesis();
+    }
+
+    @Override
+    public ConfigurationChain configurations() {
+        return chain;
+    }
+
+    @Override
+    public long freshOperation() {
+        return Limits.freshOperation(sequence);
+    }
+
+    @Override
+    public boolean readsUnordered() {
+        return true;
+    }
+
+    @Override
+    public long pastBytesMax() {
+        return heap.past(ClientThreads.users());
+    }
+
+    @Override
+    public long eventBytesMax() {
+        return heap.events(ClientThreads.users() * topics.size());
+    }
+}

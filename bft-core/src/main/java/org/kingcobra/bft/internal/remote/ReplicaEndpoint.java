@@ -1,0 +1,446 @@
+package org.kingcobra.bft.internal.remote;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.net.Connection;
+import org.kingcobra.bft.internal.net.Transport;
+import org.kingcobra.bft.internal.net.TransportHandler;
+import org.kingcobra.bft.internal.replica.BootToken;
+import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.runtime.Inbox;
+import org.kingcobra.bft.internal.runtime.Inbox.Input;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
+import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
+import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.internal.runtime.RunningReplica;
+import org.kingcobra.bft.internal.runtime.Workers;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.wire.LinkHistory;
+import org.kingcobra.bft.internal.wire.LinkReport;
+import org.kingcobra.bft.internal.wire.LinkWitness;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.FormatVersion;
+
+/** Joins a {@link RunningReplica} to its transport: to its peers, to its clients, and as a client of the group itself. */
+final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
+    /** What the process around the replica does. No method may block. */
+    interface Owner {
+        ByteString bootToken();
+
+        /** A peer has sent its boot token. */
+        void witness(int replicaId, ClientId key, ByteString token);
+
+        /** A peer has answered this replica's boot token. */
+        void hear(int replicaId, LinkWitness answer);
+
+        /** Sends a peer this replica's history, and the newest vote of that peer that it holds. */
+        void announceHistory(int peer);
+
+        void onHistory(int peer, LinkHistory announcement);
+
+        /** A message of the replicas that found a history. */
+        void onFounding(int peer, ByteString message);
+
+        void unlinked(int peer);
+
+        /** Empty until the replica has founded or joined one. */
+        Optional<Digest> history();
+
+        /** The peers that last announced another history. */
+        Set<Integer> foreignPeers();
+
+        /** Whether the peers have had their chance to show that the replica's folder is outdated. */
+        boolean isCleared();
+
+        /** Runs the task when the tokens and answers so far are handled. */
+        void afterBootFrames(Runnable task);
+
+        void retired();
+
+        /** What the replica sends through: these links, unless a test puts faults between. */
+        Links wrap(Links direct);
+    }
+
+    /** Two certificates and the boot tokens of the largest group, with room to spare. */
+    private static final int HISTORY_BYTES_MAX = 64 << 10;
+
+    final RunningReplica replica;
+    final Transport transport;
+    private final Owner owner;
+    private final FormatVersion format;
+
+    private final ClientSessions sessions;
+
+    ReplicaEndpoint(
+            GroupConfig config,
+            Self member,
+            ReplicaSetup setup,
+            Workers workers,
+            Owner owner,
+            Function<TransportHandler, Transport> newTransport) {
+        super(config, workers);
+        this.owner = owner;
+        this.format = setup.disk().format;
+
+        this.transport = newTransport.apply(this);
+        this.replica = new RunningReplica(member, setup, owner.wrap(new TransportLinks()), transport.driver());
+        this.sessions = new ClientSessions(replica, this::configurations);
+    }
+
+    /** Until the node runs and names its peers, they are those of the chain. */
+    void followChain(ConfigurationChain chain) {
+        follow(
+                chain,
+                Maps.filterKeys(chain.newest().members(), replicaId -> replicaId != replica.replicaId()),
+                transport);
+    }
+
+    /**
+     * Whether its votes count and its versions are announced, or it stands by. The group must also have agreed on a time, and
+     * the replica needs links to a quorum.
+     */
+    boolean isReady(ReplicaNode node) {
+        Configuration newest = configurations().newest();
+        return node.order()
+                        .filter(order -> order.isStandingBy()
+                                || (order.takesPart() && !order.isDiverged() && node.isAnnounced()))
+                        .isPresent()
+                && owner.isCleared()
+                && node.hasArchive()
+                && node.host().agreedTimeMicros() > 0
+                && 1
+                                + transport.linkedReplicas().stream()
+                                        .filter(newest::votes)
+                                        .filter(this::isInOwnHistory)
+                                        .count()
+                        >= newest.size().quorum();
+    }
+
+    private boolean isInOwnHistory(int peer) {
+        return !owner.foreignPeers().contains(peer);
+    }
+
+    /** Whether ordering and state transfer may use the links to this peer. */
+    private boolean ordersWith(int peer) {
+        return owner.isCleared() && isInOwnHistory(peer);
+    }
+
+    @Override
+    boolean isOfAnother(Address address) {
+        return !address.equals(config.addresses().get(replica.replicaId()));
+    }
+
+    @Override
+    void send(int replicaId, FrameKind kind, ByteString payload) {
+        transport
+                .connection(replicaId, kind == FrameKind.TRANSFER ? Lane.STATE_LANE : Lane.ORDER_LANE)
+                .or(() -> transport.connection(replicaId, Lane.ORDER_LANE))
+                .ifPresent(link -> link.send(kind, payload));
+    }
+
+    @Override
+    public void submitToAll(ByteString envelope) {
+        super.submitToAll(envelope);
+        replica.receive(new Input.Request(replica.replicaId(), envelope, Inbox.Sender.LOCAL));
+    }
+
+    @Override
+    public boolean routesToLeader() {
+        return false;
+    }
+
+    @Override
+    public boolean isLinked(int replicaId) {
+        return transport.connection(replicaId, Lane.ORDER_LANE).isPresent();
+    }
+
+    @Override
+    public long freshOperation() {
+        return Math.max(super.freshOperation(), replica.ownOperation());
+    }
+
+    @Override
+    public void detach(GroupClient closed) {
+        replica.replies().detach(closed.instance());
+    }
+
+    @Override
+    public LinkHello.Builder hello(Optional<LinkHello> peers) {
+        return LinkCodec.hello(format, configurations())
+                .setSession(session)
+                .setHistory(owner.history().map(Digest::bytes).orElse(ByteString.EMPTY))
+                .setConfigurations(peers.map(
+                                dialer -> configurations().linksAfter(Math.max(0, dialer.getConfiguration())))
+                        .orElse(ByteString.EMPTY));
+    }
+
+    @Override
+    public void learn(ByteString links) {
+        if (!links.isEmpty()
+                && !replica.afterInputs(Inbox.OWN, node -> node.learn(links, RunningReplica.nowMicros()))) {
+            followChain(configurations().extendedBy(links, signatures()));
+        }
+    }
+
+    @Override
+    public void linked(int replicaId, Connection connection) {
+        replica.replies().attach(ClientInstance.sole(connection.key()), new ClientSessions.FrameSink(connection::send));
+        connection.send(FrameKind.HEARTBEAT, LinkCodec.encode(replica.executed()));
+        connection.send(FrameKind.BOOT_TOKEN, owner.bootToken());
+        owner.announceHistory(replicaId);
+        replica.linked(replicaId);
+        restore(replicaId);
+    }
+
+    @Override
+    public void unlinked(int replicaId) {
+        replica.unlinked(replicaId);
+        owner.unlinked(replicaId);
+    }
+
+    @Override
+    public void fromReplica(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+        switch (kind) {
+            case BOOT_TOKEN ->
+                owner.witness(
+                        replicaId,
+                        requireNonNull(routes().get(replicaId)).key(),
+                        LinkCodec.sized(payload, BootToken.BYTES));
+            case WITNESS -> owner.hear(replicaId, Wire.parse(LinkWitness.getDefaultInstance(), payload));
+            case HISTORY ->
+                owner.onHistory(
+                        replicaId,
+                        Wire.parse(LinkHistory.getDefaultInstance(), LinkCodec.atMost(payload, HISTORY_BYTES_MAX)));
+            case FOUNDING -> owner.onFounding(replicaId, payload);
+            default -> {
+                if (isInOwnHistory(replicaId)) {
+                    fromPeer(replicaId, kind, payload);
+                }
+            }
+        }
+    }
+
+    private void fromPeer(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+        switch (kind) {
+            case ORDERING -> enqueue(replicaId, Links.Topic.ORDER, payload);
+            case TRANSFER -> enqueue(replicaId, Links.Topic.STATE, payload);
+            case REQUEST -> request(replicaId, payload);
+            case CHAIN_HEAD -> replica.monitor().heard(replicaId, LinkCodec.chainHead(payload));
+            default -> receive(replicaId, kind, payload);
+        }
+    }
+
+    /** A peer's link carries its own envelopes only. A peer is never banned: it stays within its share of the inbox. */
+    private void request(int replicaId, ByteString envelope) {
+        Transport.Route route = routes().get(replicaId);
+        if (route != null && EnvelopeCheck.names(envelope, route.key())) {
+            replica.receive(new Input.Request(
+                    replicaId, envelope, () -> replica.peerLog().refused(replicaId, Refusal.INVALID_SIGNATURE)));
+        } else {
+            replica.peerLog().refused(replicaId, Refusal.MALFORMED);
+        }
+    }
+
+    private void enqueue(int replicaId, Links.Topic topic, ByteString payload) {
+        Transport.Route route = routes().get(replicaId);
+        if (route != null && ordersWith(replicaId)) {
+            replica.receive(new Input.Frame(replicaId, Optional.of(route.key()), topic, payload));
+        }
+    }
+
+    @Override
+    public void admit(Connection connection, Consumer<Optional<String>> verdict) {
+        sessions.admit(connection, verdict);
+    }
+
+    @Override
+    public Optional<String> refusal(Connection connection) {
+        return sessions.refusal(connection);
+    }
+
+    @Override
+    public boolean isOperator(ClientId key) {
+        return configurations().newest().replicaIdOf(key) >= 0
+                || configurations().newest().isAuthorityKey(key);
+    }
+
+    @Override
+    public void clientOpened(Connection connection) {
+        sessions.open(connection);
+    }
+
+    @Override
+    public void fromClient(Connection connection, FrameKind kind, ByteString payload)
+            throws InvalidProtocolBufferException {
+        switch (kind) {
+            case PROBE -> report(connection, LinkCodec.number(payload));
+            case BACKUP -> serveBackup(connection, Wire.parse(BackupRequest.getDefaultInstance(), payload));
+            default -> sessions.receive(connection, kind, payload);
+        }
+    }
+
+    /** A backup holds all data of the services, so only the authority and the replicas get one. */
+    private void serveBackup(Connection connection, BackupRequest request) {
+        Configuration newest = configurations().newest();
+        BackupResponse.Builder nothing = BackupResponse.newBuilder().setNumber(request.getNumber());
+        int replicaId = newest.replicaIdOf(connection.key());
+        if (replicaId < 0 && !newest.isAuthorityKey(connection.key())) {
+            nothing.setRefusal("key " + connection.key().abbreviated()
+                    + " belongs neither to the authority nor to a replica: use one that does");
+        } else if (owner.isCleared()) {
+            var unused = replica.answerBackup(replicaId < 0 ? RunningReplica.AUTHORITY : replicaId, request)
+                    .thenAccept(response ->
+                            transport.execute(() -> connection.send(FrameKind.BACKUP, response.toByteString())));
+            return;
+        }
+        connection.send(FrameKind.BACKUP, nothing.build().toByteString());
+    }
+
+    /** A monitor gets an answer at once if the replica's thread does not turn. */
+    private void report(Connection connection, long probe) {
+        Health health = replica.monitor().health();
+        LinkReport.Builder report = LinkReport.newBuilder()
+                .setNumber(probe)
+                .setHistory(owner.history().map(Digest::bytes).orElse(ByteString.EMPTY))
+                .setHealth(LinkCodec.encode(replica.isStarted() ? health : Health.STARTING))
+                .setDamagedFiles(replica.monitor().count(ReplicaMetrics.Count.DAMAGED_FILES))
+                .addAllForeignPeers(owner.foreignPeers())
+                .setChainHead(genesis().groupId().bytes())
+                .setLeader(-1)
+                .setLinkedPeers(transport.linkedReplicas().size());
+        ClientId asker = connection.key();
+        if (connection.hello().getLane() == Lane.MONITOR_LANE && (health == Health.BUSY || health == Health.STUCK)) {
+            ReplicaMonitor.ChainHead last = replica.monitor().lastHead();
+            connection.send(
+                    FrameKind.REPORT,
+                    report.setSequence(last.sequence())
+                            .setChainHead(last.head().bytes())
+                            .build()
+                            .toByteString());
+        } else if (!replica.afterInputs(node -> connection.send(FrameKind.REPORT, complete(report, node, asker)))) {
+            connection.send(FrameKind.REPORT, report.build().toByteString());
+        }
+    }
+
+    /** Without a mark no client begins. So even the first command runs at an agreed time. */
+    private ByteString complete(LinkReport.Builder report, ReplicaNode node, ClientId asker) {
+        BatchExecutor host = node.host();
+        node.order().ifPresent(order -> {
+            report.setLeader(order.leader());
+            order.readMark()
+                    .filter(mark ->
+                            owner.isCleared() && host.agreedTimeMicros() > 0 && mark.executed() == host.sequence())
+                    .map(LinkCodec::encode)
+                    .ifPresent(report::setMark);
+        });
+        if (node.order().isEmpty()) {
+            report.setHealth(LinkCodec.encode(Health.DISK_FULL));
+        }
+        return report.setFirstFree(host.firstFreeOperation(asker))
+                .setSequence(host.sequence())
+                .setChainHead(host.chainHead().bytes())
+                .setIsReady(isReady(node))
+                .addAllServices(host.services().stream().map(LinkCodec::encode).toList())
+                .build()
+                .toByteString();
+    }
+
+    @Override
+    public void clientClosed(Connection connection) {
+        sessions.close(connection);
+    }
+
+    @Override
+    public void afterFrames(Runnable task) {
+        afterFrames(Inbox.CLIENTS, task);
+    }
+
+    @Override
+    public void afterFrames(int replicaId, Runnable task) {
+        Runnable rest = () -> afterReplies(() -> owner.afterBootFrames(task));
+        if (!replica.afterInputs(replicaId, node -> rest.run())) {
+            rest.run();
+        }
+    }
+
+    @Override
+    public ByteString heartbeat() {
+        sessions.informAll();
+        searchIfLost(transport);
+        if (owner.isCleared()) {
+            broadcast(FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor().lastHead()));
+        }
+        return LinkCodec.encode(replica.executed());
+    }
+
+    private final class TransportLinks implements Links {
+        @Override
+        public void send(int from, int to, Topic topic, ByteString message) {
+            if (ordersWith(to)) {
+                ReplicaEndpoint.this.send(to, topic == Topic.ORDER ? FrameKind.ORDERING : FrameKind.TRANSFER, message);
+            }
+        }
+
+        @Override
+        public void request(int to, ByteString envelope) {
+            submitTo(to, envelope);
+        }
+
+        @Override
+        public FormatVersion format(int to) {
+            return transport
+                    .connection(to, Lane.ORDER_LANE)
+                    .map(link -> FormatVersion.of(link.format()))
+                    .orElse(FormatVersion.V1);
+        }
+
+        @Override
+        public void configured(int replicaId, ConfigurationChain chain, SortedMap<Integer, Member> peers) {
+            transport.execute(() -> {
+                Collection<Transport.Route> before = routes().values();
+                follow(chain, peers, transport);
+                before.stream()
+                        .map(Transport.Route::key)
+                        .filter(key -> routes().values().stream()
+                                .map(Transport.Route::key)
+                                .noneMatch(key::equals))
+                        .map(ClientInstance::sole)
+                        .forEach(replica.replies()::detach);
+                sessions.informAll();
+            });
+        }
+
+        @Override
+        public void retired(int replicaId) {
+            owner.retired();
+        }
+    }
+}

@@ -1,0 +1,810 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaMetrics.Count;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.backup.GroupRecord;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.log.FileDescriptors;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.net.NetworkDriver;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.replica.Boot;
+import org.kingcobra.bft.internal.replica.ForkException;
+import org.kingcobra.bft.internal.replica.ReplicaConfig;
+import org.kingcobra.bft.internal.replica.ReplicaIo;
+import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.runtime.Inbox.Input;
+import org.kingcobra.bft.internal.transfer.TransferCodec;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.HeadProto;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.ArchiveException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One replica, embedded or on the network. It gives the pure {@link ReplicaNode}, which the simulator runs too, a thread, an inbox,
+ * a clock, a disk and links. Each start creates a new {@link Loop}; the metrics, the proofs and the attached clients outlast it.
+ * All methods are thread-safe.
+ */
+public final class RunningReplica implements ReplicaHandle {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningReplica.class);
+
+    /** Stands for the authority where a replica id is expected. */
+    public static final int AUTHORITY = -1;
+
+    /** A leader proposes after this many inputs, even if more are waiting. */
+    private static final int INPUTS_PER_PROPOSAL = 256;
+
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+    private static final long ORIGIN_NANOS = System.nanoTime();
+
+    private final Genesis genesis;
+    private final int replicaId;
+    private final Links links;
+    private final NetworkDriver network;
+    private final ReplySender replies;
+    private final ReplicaMonitor monitor;
+    private final PeerLog peerLog;
+    private final FailureLog failures;
+
+    private volatile ReplicaSetup setup;
+    private volatile @Nullable Loop loop;
+    private volatile @Nullable GroupClient client;
+    private volatile String stopReason = "";
+    private volatile Runnable stopListener = () -> {};
+    private volatile boolean hasServedClient;
+    private volatile long executedSequence;
+    private volatile long ownOperation = 1;
+
+    /** @param network the event loop that the replica's thread runs between two turns */
+    public RunningReplica(Self self, ReplicaSetup setup, Links links, NetworkDriver network) {
+        this.genesis = self.genesis();
+        this.replicaId = self.replicaId();
+        this.setup = setup;
+        this.links = links;
+        this.network = network;
+        this.replies = new ReplySender(self, links);
+        this.monitor = new ReplicaMonitor(replicaId, RunningReplica::nowMicros);
+        this.peerLog = new PeerLog(monitor);
+        this.failures = new FailureLog(genesis.groupId(), replicaId, FailureLog.LOG);
+    }
+
+    /** The replicas' monotonic clock. */
+    public static long nowMicros() {
+        return (System.nanoTime() - ORIGIN_NANOS) / 1_000;
+    }
+
+    /** Starts the replica's thread: for the first time, or again after a stop. */
+    public synchronized void start() {
+        Loop previous = loop;
+        checkState(previous == null || !previous.isAlive(), "expected replica %s to have stopped", replicaId);
+        end(); // The disk is free once the previous thread has ended.
+        monitor.starting();
+        Loop next = new Loop(setup);
+        loop = next;
+        stopReason = "";
+        next.start();
+    }
+
+    /**
+     * Waits until the replica has replayed its log.
+     *
+     * @throws GroupStartException if its services do not fit the log. The replica has then stopped
+     */
+    public void awaitReplay() {
+        loop().awaitReplay().ifPresent(reason -> {
+            throw new GroupStartException("replica " + replicaId + " does not start: " + reason);
+        });
+    }
+
+    /** Starts a stopped replica again, with other mounts if they are given, and waits for its replay. */
+    public synchronized void restart(Optional<List<Mount>> mounts) {
+        checkState(!loop().isAlive(), "expected replica %s to have stopped", replicaId);
+        setup = mounts.map(setup::withMounts).orElse(setup);
+        start();
+        awaitReplay();
+    }
+
+    /** Makes the next start set the files aside. The reason is a clause that can follow "because". */
+    public void distrustFiles(String reason) {
+        setup.disk().distrust(reason);
+    }
+
+    /** Steps down before a planned stop, if this replica leads. Blocks until another one leads, for a leader timeout at most. */
+    public void handOver() {
+        Optional.ofNullable(loop)
+                .ifPresent(current -> current.handOver(setup.order().leaderTimeoutMicros()));
+    }
+
+    /** Closes the log cleanly, and ends the thread. */
+    public void close() {
+        Optional.ofNullable(loop).ifPresent(Loop::close);
+        end();
+    }
+
+    /** Ends the thread abruptly, without reporting a stop. */
+    public void end() {
+        Optional.ofNullable(loop).ifPresent(Loop::end);
+        monitor.stopped();
+        setup.disk().close(); // A failed start leaves the disk open too.
+    }
+
+    @Override
+    public void stop(String reason) {
+        synchronized (replies) {
+            stopReason = isRunning() ? reason : stopReason;
+        }
+        stopListener.run();
+        end();
+    }
+
+    /** Stops the replica because of a failure, and logs an error. */
+    public void halt(String reason) {
+        stop(reason);
+        LOG.error("replica {} stopped: {}", replicaId, reason);
+    }
+
+    @Override
+    public void onStop(Runnable listener) {
+        stopListener = listener;
+    }
+
+    @Override
+    public String stopReason() {
+        return stopReason;
+    }
+
+    public boolean isStarted() {
+        return loop != null;
+    }
+
+    @Override
+    public boolean isReady() {
+        return isRunning()
+                && inspectNode(node -> node.isStandingBy() || (node.isDurableMember() && node.isAnnounced()));
+    }
+
+    /** Queues an input for the replica's thread. If the inbox is full, a client gets BUSY; peers repeat their messages anyway. */
+    public void receive(Input input) {
+        Loop current = loop;
+        boolean isFull = current != null && current.isAlive() && !current.put(input);
+        if (isFull && input instanceof Input.Request request) {
+            monitor.add(Count.BUSY_ANSWERS, 1);
+            replies.admitted(request.bytes(), Admission.busy("its inbox is full"));
+        }
+    }
+
+    /** Reports that another replica can be reached again. */
+    public void linked(int peer) {
+        receive(new Input.Link(peer));
+    }
+
+    @Override
+    public void unlinked(int peer) {
+        receive(new Input.Unlink(peer));
+    }
+
+    /** Runs an action on the replica's thread, after the clients' inputs so far. Returns false if the thread does not run. */
+    public boolean afterInputs(Consumer<ReplicaNode> action) {
+        return afterInputs(Inbox.CLIENTS, action);
+    }
+
+    /** As {@link #afterInputs(Consumer)}, for the queue of {@link Input#from()}. */
+    public boolean afterInputs(int from, Consumer<ReplicaNode> action) {
+        Loop current = loop;
+        return current != null
+                && current.isAlive()
+                && current.put(new Input.Task(
+                        from,
+                        () -> current.inspect(node -> {
+                            action.accept(node);
+                            return true;
+                        })));
+    }
+
+    /** Reads the node between two steps. */
+    public <R> R inspectNode(Function<ReplicaNode, R> view) {
+        return loop().inspect(view);
+    }
+
+    @Override
+    public <R> R inspect(Function<BatchExecutor, R> view) {
+        return inspectNode(node -> view.apply(node.host()));
+    }
+
+    /** The description of the group in this replica's folder and in a backup. */
+    public GroupRecord record(ConfigurationChain chain) {
+        return setup.group().with(chain, GroupRecord.ServiceRecord.of(setup.mounts()));
+    }
+
+    /**
+     * Answers one request of a backup, on the replica's thread. The response is empty if that thread does not run.
+     *
+     * @param requester the id of the replica whose key asks, or {@link #AUTHORITY}
+     */
+    public CompletableFuture<BackupResponse> answerBackup(int requester, BackupRequest request) {
+        CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
+        boolean isAsked = afterInputs(node -> {
+            BackupResponse.Builder response = node.answerBackup(requester, request, nowMicros());
+            if (request.hasConfiguration()) {
+                GroupRecord.ServiceRecord.of(setup.mounts()).forEach(service -> response.addServices(service.encode()));
+                ReplicaMonitor.ChainHead last = monitor.lastHead();
+                response.setHead(HeadProto.newBuilder()
+                        .setSequence(last.sequence())
+                        .setChainHead(last.head().bytes()));
+            }
+            answer.complete(response.build());
+        });
+        return isAsked
+                ? answer
+                : CompletableFuture.completedFuture(BackupResponse.newBuilder()
+                        .setNumber(request.getNumber())
+                        .build());
+    }
+
+    @Override
+    public void attach(GroupClient ownClient) {
+        client = ownClient;
+    }
+
+    public void closeClient() {
+        Optional.ofNullable(client).ifPresent(GroupClient::close);
+    }
+
+    @Override
+    public CompletableFuture<Reply> submitAsReplica(ByteString coreCommand) {
+        GroupClient own = client;
+        checkState(own != null, "replica %s has no client yet", replicaId);
+        return own.submit(CoreCommands.TAG, coreCommand);
+    }
+
+    /** An operation number that the replica's own key has not used, according to its state. */
+    public long ownOperation() {
+        return ownOperation;
+    }
+
+    @Override
+    public int replicaId() {
+        return replicaId;
+    }
+
+    @Override
+    public ReplySender replies() {
+        return replies;
+    }
+
+    public ReplicaMonitor monitor() {
+        return monitor;
+    }
+
+    public PeerLog peerLog() {
+        return peerLog;
+    }
+
+    @Override
+    public long executed() {
+        return executedSequence;
+    }
+
+    @Override
+    public boolean pollClientActivity() {
+        boolean wasActive = hasServedClient;
+        hasServedClient = false;
+        return wasActive;
+    }
+
+    /** Never waits for the replica's thread. */
+    @Override
+    public StateTime stateTime() {
+        return monitor.stateTime();
+    }
+
+    @Override
+    public void clockRead(long epochMicros, boolean isWithheld) {
+        monitor.clockRead(epochMicros, isWithheld);
+    }
+
+    private Loop loop() {
+        Loop current = loop;
+        checkState(current != null, "replica %s was not started", replicaId);
+        return current;
+    }
+
+    private void logFailures(List<ServiceFailure> thrown) {
+        if (!thrown.isEmpty()) {
+            var unused = failures.write(thrown, System.nanoTime());
+        }
+    }
+
+    /**
+     * The replica's thread from one start to the next stop. It feeds the inbox to the node, and performs the node's effects.
+     * Between two turns it runs the network's event loop, which writes the frames of the last turn and fills the inbox for the next.
+     */
+    private final class Loop implements ReplicaIo, Runnable {
+        /** Guards the node. It is fair, because otherwise a reader of the state would wait until the load ends. */
+        private final ReentrantLock lock = new ReentrantLock(true);
+
+        private final ReplicaDisk disk;
+        private final Inbox inbox;
+        private final RecallQuota recalls = new RecallQuota();
+        private final Thread thread;
+        private final CheckedEnvelopes envelopes;
+        private final BatchValidation validation;
+        private final ReplicaConfig config;
+
+        private final CountDownLatch handedOver = new CountDownLatch(1);
+        /** Completes when the log is replayed, or the thread has ended. It holds the reason if the services do not fit. */
+        private final CompletableFuture<Optional<String>> replayed = new CompletableFuture<>();
+
+        private ReplicaNode node;
+        private Map<Integer, ClientId> peerKeys = Map.of();
+        private boolean isHandingOver;
+        private long describedConfiguration = -1;
+        private volatile boolean isAlive = true;
+        private volatile boolean isClosing;
+        private @Nullable Message lastSent;
+        private FormatVersion lastSentFormat = FormatVersion.NEWEST;
+        private ByteString lastSentBytes = ByteString.EMPTY;
+        private CompletableFuture<Reply> rejoining = CompletableFuture.completedFuture(Reply.DONE);
+
+        Loop(ReplicaSetup setup) {
+            disk = setup.disk();
+            inbox = new Inbox(setup.inboxBytes());
+            thread = ServiceThread.ordinary(replicaId, this, network);
+
+            envelopes = new CheckedEnvelopes(
+                    new EnvelopeCheck(
+                            genesis.groupId(), setup.signatures(), setup.order().batchBytesMax()),
+                    setup.inboxBytes());
+            Membership membership =
+                    Membership.first(setup.group().chain(), setup.signatures()).inHistory(replies.history());
+            Supplier<BatchExecutor> newExecutor = () -> BatchExecutor.upgradable(
+                            genesis, envelopes.decided(), setup.mounts(), setup.limits(), setup.signatures())
+                    .inHistory(membership.history());
+
+            config = new ReplicaConfig(
+                    new Replica(membership, replicaId, replies.identity()),
+                    setup.order(),
+                    TransferSettings.DEFAULT,
+                    newExecutor,
+                    host -> new BatchValidation(envelopes, host));
+            Boot start = disk.start(config);
+            long known = start.highestSequence();
+            // Clients must not reuse a number that they may have used before the restart.
+            executedSequence = Math.max(executedSequence, known == 0 ? 0 : known + 1);
+            monitor.reached(StateTime.of(start.host()));
+            start.repairs().forEach(this::damaged);
+            node = new ReplicaNode(config, this, start);
+            validation = new BatchValidation(envelopes, () -> node.host());
+        }
+
+        void start() {
+            thread.start();
+        }
+
+        /** Waits until the replica has replayed its log, and returns the reason if its services do not fit the log. */
+        Optional<String> awaitReplay() {
+            return replayed.join();
+        }
+
+        boolean isAlive() {
+            return isAlive;
+        }
+
+        /** Returns false if the inbox is full. */
+        boolean put(Input input) {
+            boolean isAccepted = inbox.put(input);
+            network.wake();
+            return isAccepted;
+        }
+
+        void handOver(long timeoutMicros) {
+            runSoon(() -> {
+                isHandingOver = true;
+                node.handOver(nowMicros());
+            });
+            if (isAlive && !Uninterruptibles.awaitUninterruptibly(handedOver, timeoutMicros, TimeUnit.MICROSECONDS)) {
+                LOG.warn("replica {} stops although no other replica has taken the lead", replicaId);
+            }
+        }
+
+        /** Closes the log, and ends the thread. */
+        void close() {
+            isClosing = true;
+            end();
+        }
+
+        @Override
+        @SuppressWarnings("IllegalCatch") // A thread boundary: any failure stops this replica alone, and is logged.
+        public void run() {
+            try {
+                checkAnnouncement();
+                step(() -> node.start(nowMicros()));
+
+                while (isAlive) {
+                    if (!node.isReplaying()) {
+                        describeGroup();
+                        replayed.complete(Optional.empty());
+                    }
+                    long wakeMicros = node.nextWakeMicros();
+                    long micros = Math.max(0, wakeMicros - nowMicros());
+                    process(nextInputs(TimeUnit.MICROSECONDS.toNanos(micros)), wakeMicros);
+                }
+                if (isClosing) {
+                    step(node::stop);
+                }
+            } catch (UnfitServicesException | ForkException e) {
+                stopKeepingFiles(String.valueOf(e.getMessage()));
+            } catch (InterruptedException e) {
+                halt("its thread was interrupted");
+            } catch (Throwable thrown) {
+                if (isAlive) {
+                    LOG.error("replica {} stops", replicaId, thrown);
+                    halt("batch " + (node.host().sequence() + 1) + " or a message before it failed: " + thrown);
+                }
+            } finally {
+                isAlive = false;
+                disk.close();
+                replayed.complete(Optional.empty());
+            }
+        }
+
+        private void checkAnnouncement() {
+            int bytes = node.host().announcement().size() + Limits.ENVELOPE_OVERHEAD_BYTES;
+            if (bytes > config.order().batchBytesMax()) {
+                throw new UnfitServicesException(
+                        "the announcement of its services needs an envelope of " + bytes
+                                + " bytes, and the group allows "
+                                + config.order().batchBytesMax()
+                                + ": raise envelopeBytesMax for a new group, or use fewer collections",
+                        /* lacksVersion= */ false);
+            }
+        }
+
+        /** Closes the log cleanly, so that another release can resume from it in mode ASYNC too. */
+        private void stopKeepingFiles(String reason) {
+            isAlive = false;
+            try {
+                step(node::stop);
+            } finally {
+                halt(reason);
+                replayed.complete(Optional.of(reason));
+            }
+        }
+
+        /** With this record, the folder alone is enough for a recovery. It is written once the services are known to fit the log. */
+        private void describeGroup() {
+            ConfigurationChain chain = node.configurations();
+            if (describedConfiguration != chain.newest().number()) {
+                describedConfiguration = chain.newest().number();
+                try {
+                    if (disk.describe(record(chain))) {
+                        damaged("has replaced the damaged file '" + GroupRecord.FILE + "' in its folder");
+                    }
+                } catch (IOException | UncheckedIOException e) {
+                    warn("cannot write the file '" + GroupRecord.FILE
+                            + "' in its folder, so a recovery from there needs the newest group.yaml: " + e);
+                }
+            }
+        }
+
+        /** Reads the node between two steps, from any thread. */
+        <T> T inspect(Function<ReplicaNode, T> view) {
+            lock.lock();
+            try {
+                return view.apply(node);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void step(Runnable action) {
+            lock.lock();
+            try {
+                action.run();
+            } catch (ArchiveException e) {
+                reboot(e);
+            } finally {
+                lock.unlock();
+            }
+            if (Thread.interrupted()) { // Every replica would stop at the same command, and again at each restart.
+                String during = "a call after batch " + node.host().sequence();
+                logFailures(List.of(new ServiceFailure(
+                        "a service", during, new InterruptedException("it interrupted its thread"))));
+            }
+        }
+
+        /** A batch has met a lost archive file and is half executed. The replica starts from its disk, and fetches the file first. */
+        private void reboot(ArchiveException cause) {
+            if (!node.host().archive().hasLost()) {
+                throw cause; // The device has failed, so another start would fail too.
+            }
+            LOG.warn("replica {} starts again from its log: {}", replicaId, cause.getMessage());
+            node.stop();
+            Boot start = disk.start(config);
+            start.repairs().forEach(this::damaged);
+            node = new ReplicaNode(config, this, start);
+            node.start(nowMicros());
+        }
+
+        private List<Input> nextInputs(long waitNanos) throws InterruptedException {
+            return inbox.take(network.poll(waitNanos, inbox::isEmpty) ? 0 : waitNanos);
+        }
+
+        /** Inputs that arrive meanwhile are handled before the timers, because a timer may be waiting for one of them. */
+        private void process(Iterable<Input> inputs, long wakeMicros) throws InterruptedException {
+            step(() -> handleAll(inputs));
+            boolean isTimerDue = nowMicros() >= wakeMicros;
+            Iterable<Input> later = isTimerDue ? nextInputs(0) : inbox.take(0);
+            step(() -> {
+                handleAll(later);
+                if (isAlive && isTimerDue && nowMicros() >= node.nextWakeMicros()) {
+                    node.tick(nowMicros());
+                }
+                if (isAlive) {
+                    node.settle(nowMicros());
+                    logFailures(node.host().takeFailures());
+                    monitor.turned(node, nowMicros());
+                    replies.router.follow(node.leaderHint());
+                }
+                if (isHandingOver && node.hasHandedOver()) {
+                    handedOver.countDown();
+                }
+            });
+        }
+
+        private void handleAll(Iterable<Input> inputs) {
+            Iterator<Input> rest = inputs.iterator();
+            for (int count = 1; isAlive && rest.hasNext(); count++) {
+                handle(rest.next());
+                if (isAlive && count % INPUTS_PER_PROPOSAL == 0) {
+                    node.settle(nowMicros());
+                }
+            }
+        }
+
+        private void handle(Input input) {
+            if (input instanceof Input.Request request) {
+                submit(request.bytes(), request.sender());
+            } else if (input instanceof Input.Frame frame && frame.isStale(peerKeys)) {
+                LOG.debug(
+                        "replica {} drops a frame of a key that no longer belongs to replica {}",
+                        replicaId,
+                        frame.from());
+            } else if (input instanceof Input.Frame frame && frame.topic() == Links.Topic.STATE) {
+                TransferCodec.decode(frame.bytes())
+                        .ifPresentOrElse(
+                                message -> node.receive(frame.from(), message, nowMicros()),
+                                () -> peerLog.refused(frame.from(), Refusal.MALFORMED));
+            } else if (input instanceof Input.Frame frame) {
+                MessageCodec.decode(frame.bytes(), disk.format)
+                        .map(message -> {
+                            monitor.received(frame.from(), message);
+                            return node.receive(frame.from(), message, nowMicros());
+                        })
+                        .orElse(Optional.of(Refusal.MALFORMED))
+                        .ifPresent(reason -> peerLog.refused(frame.from(), reason));
+            } else if (input instanceof Input.Query query) {
+                node.read(query.request(), nowMicros());
+            } else if (input instanceof Input.Link link) {
+                node.linked(link.from(), nowMicros());
+            } else if (input instanceof Input.Unlink link) {
+                node.unlinked(link.from(), nowMicros());
+            } else if (input instanceof Input.Task task) {
+                task.action().run();
+            }
+        }
+
+        /** A client that repeats an executed envelope has missed the answer, and gets it again from memory. */
+        private void submit(ByteString envelope, Inbox.Sender sender) {
+            if (sender.isBanned() || replies.router.onRequest(envelope)) {
+                return;
+            }
+            Admission admission = node.submit(envelope, nowMicros());
+            monitor.admitted(admission);
+            if (admission.reason().equals(EnvelopeCheck.UNSIGNED)) {
+                sender.sentForgery();
+                return;
+            }
+            recalls.within(envelope, nowMicros(), () -> validation.answerToSpent(envelope, admission))
+                    .ifPresentOrElse(replies::sendAgain, () -> replies.admitted(envelope, admission));
+        }
+
+        void end() {
+            isAlive = false;
+            if (Thread.currentThread() != thread) {
+                runSoon(() -> {});
+                Uninterruptibles.joinUninterruptibly(thread, END_TIMEOUT);
+            }
+        }
+
+        @Override
+        public void send(int to, Message message) {
+            FormatVersion format = Comparators.min(disk.format, links.format(to));
+            if (message != lastSent || format != lastSentFormat) {
+                lastSentFormat = format;
+                lastSent = message;
+                monitor.sent(message);
+                lastSentBytes = MessageCodec.encode(message, format);
+            }
+            transmit(to, Links.Topic.ORDER, lastSentBytes);
+        }
+
+        @Override
+        public void send(int to, TransferMessage message) {
+            transmit(to, Links.Topic.STATE, TransferCodec.encode(message));
+        }
+
+        private void transmit(int to, Links.Topic topic, ByteString bytes) {
+            if (isAlive) {
+                links.send(replicaId, to, topic, bytes);
+            }
+        }
+
+        @Override
+        public void sync(long position) {
+            ReplicaNode syncing = node;
+            disk.sync(
+                    monitor.timingSync(() -> runSoon(() -> {
+                        if (node == syncing) {
+                            node.synced(position, nowMicros());
+                        }
+                    })),
+                    failure -> runSoon(() -> halt(
+                            failure instanceof FileDescriptors.ShortageException
+                                    ? String.valueOf(failure.getMessage())
+                                    : "its disk failed: " + failure)));
+        }
+
+        private void runSoon(Runnable action) {
+            var unused = put(new Input.Task(Inbox.OWN, action));
+        }
+
+        @Override
+        public Execution execute(DecidedBatch batch, Supplier<Execution> execution) {
+            network.flush(); // Peers may need this replica's vote for the same batch.
+            monitor.executing(batch);
+            return ServiceThread.callFromOrdinary(replicaId, batch, execution);
+        }
+
+        @Override
+        public void executed(DecidedBatch batch, Execution execution) {
+            monitor.executed(execution.sequence(), execution.chainHead());
+            monitor.reached(StateTime.of(node.host()));
+            logFailures(execution.failures());
+            hasServedClient |= replies.answersClient(execution);
+            executedSequence = Math.max(executedSequence, execution.sequence());
+            if (isRunning()) {
+                replies.send(batch, execution);
+            }
+            logSwitches();
+            ownOperation = node.host().firstFreeOperation(replies.identity().id());
+            envelopes.forget(batch.digests(), execution.waitingOn());
+        }
+
+        private void logSwitches() {
+            if (replayed.isDone()) {
+                node.host()
+                        .switched()
+                        .forEach(service -> LOG.info(
+                                "replica {} runs version {} of the service {} from batch {}",
+                                replicaId,
+                                service.versionInForce(),
+                                service.name(),
+                                service.sinceSequence()));
+            }
+        }
+
+        @Override
+        public void restored(BatchExecutor state) {
+            monitor.restored(state.sequence());
+            monitor.reached(StateTime.of(state));
+        }
+
+        @Override
+        public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
+            replies.follow(chain.newest());
+            peerKeys = Map.copyOf(Maps.transformValues(peers, Member::key));
+            monitor.configured(peerKeys);
+            links.configured(replicaId, chain, peers);
+        }
+
+        @Override
+        public void retired() {
+            links.retired(replicaId);
+        }
+
+        @Override
+        public void report(Evidence evidence) {
+            peerLog.report(evidence, config.replica().membership().knowing(node.configurations()));
+        }
+
+        @Override
+        public void suspect(int replica, String reason) {
+            peerLog.suspect(replica, reason);
+        }
+
+        @Override
+        public void warn(String message) {
+            LOG.warn("replica {} {}", replicaId, message);
+        }
+
+        @Override
+        public void damaged(String message) {
+            monitor.damaged(message);
+        }
+
+        @Override
+        public void diverged(long sequence) {
+            monitor.diverged(sequence);
+        }
+
+        @Override
+        public void rejoin(ByteString command, long operation) {
+            ownOperation = operation;
+            if (rejoining.isDone() && isAlive && client != null) {
+                try {
+                    rejoining = submitAsReplica(command).thenApply(reply -> {
+                        if (reply.is(CoreStatus.REJOINED_TOO_SOON)) { // Each try advances an idle group's sequence.
+                            runSoon(() -> {
+                                rejoining = CompletableFuture.completedFuture(reply);
+                                rejoin(command, operation);
+                            });
+                        }
+                        return reply;
+                    });
+                } catch (ClientException e) {
+                    LOG.debug("the group closed before replica {} could rejoin", replicaId);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,383 @@
+package org.kingcobra.bft.internal.contract;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Client.TopicEvent;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.EngineGuarantees.Promise;
+import org.kingcobra.bft.GroupStoppedException;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.model.Limits;
+
+/**
+ * What every ordering engine must do with a group, whatever else it promises. A test that needs more than order among correct
+ * replicas names the guarantee; where the engine declines it, the test shows the limitation and prints it.
+ */
+public abstract class ReplicaGroupContract extends CallersContract {
+    @Test
+    void whatTheEngineDeclinesIsSaid() {
+        try (ContractGroup contract = start()) {
+            List<String> said = contract.group.guarantees().describe();
+            for (Promise promise : Promise.values()) {
+                String prefix = contract.group.guarantees().promises(promise) ? "promised: " : "not promised: ";
+                assertTrue(said.contains(prefix + promise.sentence()), promise.name());
+            }
+            said.forEach(line -> declined(contract, line));
+        }
+    }
+
+    @Test
+    void eightConcurrentClientsSeeOneTotalOrder() {
+        try (ContractGroup contract = start()) {
+            List<CompletableFuture<Reply>> replies = load(contract, CLIENTS);
+            ContractGroup.awaitAll(replies);
+            List<Long> places = replies.stream()
+                    .map(reply -> Long.parseLong(reply.join().text()))
+                    .sorted()
+                    .toList();
+            assertEquals(
+                    IntStream.range(0, CLIENTS * OPERATIONS)
+                            .mapToObj(Long::valueOf)
+                            .toList(),
+                    places);
+            assertOneHistory(contract, CLIENTS * OPERATIONS);
+        }
+    }
+
+    @Test
+    void impatientRetriesActOnce() {
+        try (ContractGroup contract = start(engine().withClient(IMPATIENT.withTimeouts(1, 20_000)))) {
+            List<CompletableFuture<Reply>> replies = load(contract, 2);
+            ContractGroup.awaitAll(replies);
+            assertOneHistory(contract, 2 * OPERATIONS);
+        }
+    }
+
+    /** Nothing else is ordered between command and replay: a group at rest answers as well as a busy one. */
+    @Test
+    @Tag("full")
+    void aReplayedCommandGetsTheCachedReplyAndActsOnceOnAGroupAtRest() {
+        Identity attacker = Identities.generate();
+        try (ContractGroup contract = start()) {
+            List<Heard> heard = contract.listen(attacker);
+            ByteString envelope = contract.envelope(attacker, 1, Chronicle.line("once"));
+            retryUntilHeard(contract, envelope, heard, 0);
+            contract.settled();
+            retryUntilHeard(contract, envelope, heard, heard.size());
+            assertEquals(
+                    1,
+                    heard.stream()
+                            .map(answer -> answer.reply().getLeaf())
+                            .distinct()
+                            .count());
+            assertOneHistory(contract, 1);
+        }
+    }
+
+    @Test
+    void aFurtherClientOfAnIdentityDoesNotGetTheRepliesOfTheFirst() {
+        Identity alice = Identities.generate();
+        try (ContractGroup contract = start()) {
+            try (Client first = contract.group.client(alice)) {
+                assertEquals(
+                        "0", first.execute(Chronicle.TAG, Chronicle.line("a")).text());
+            }
+            try (Client second = contract.group.client(alice)) {
+                assertEquals(
+                        "1", second.execute(Chronicle.TAG, Chronicle.line("a")).text());
+            }
+        }
+    }
+
+    @Test
+    void aCrashedLeaderLosesAndRepeatsNothing() {
+        crashUnderLoad(0);
+    }
+
+    @Test
+    void aCrashedFollowerLosesAndRepeatsNothing() {
+        crashUnderLoad(replicas() - 1);
+    }
+
+    /** Guarantee: one crash. Without it, a client is told that the outcome is indeterminate. */
+    private void crashUnderLoad(int replica) {
+        ClientOptions client = IMPATIENT.withEnvelopes(2, 4);
+        try (ContractGroup contract = start(engine().withClient(client))) {
+            boolean promised = contract.group.guarantees().crashes() >= 1;
+            if (!promised) {
+                contract.crash(replica);
+                assertTrue(contract.group.guarantees().describe().contains("tolerates 0 crashed"));
+                declined(contract, "a crash of replica " + replica + " may stop the group for ever");
+                return;
+            }
+            List<CompletableFuture<Reply>> before = load(contract, 2);
+            Awaitility.await()
+                    .atMost(ContractGroup.PATIENCE)
+                    .until(() -> before.stream().anyMatch(CompletableFuture::isDone));
+            contract.crash(replica);
+            List<CompletableFuture<Reply>> after = load(contract, 2);
+            ContractGroup.awaitAll(before);
+            ContractGroup.awaitAll(after);
+            Stream.concat(before.stream(), after.stream())
+                    .forEach(reply -> assertTrue(reply.join().isDone()));
+            assertOneHistory(contract, 4 * OPERATIONS);
+            assertFalse(contract.group.status(replica).running());
+        }
+    }
+
+    /** The client would wait for ten minutes. */
+    @Test
+    void aGroupThatHasStoppedSaysSoAtOnceAndWhy() {
+        List<ReplicaStop> stops = new CopyOnWriteArrayList<>();
+        ClientOptions patient = ClientOptions.DEFAULT.withTimeouts(1_000, 600_000);
+        try (ContractGroup contract = start(engine().withClient(patient));
+                Client client = contract.client()) {
+            contract.group.onStop(stops::add);
+            IntStream.rangeClosed(0, contract.group.guarantees().crashes()).forEach(contract::crash);
+            GroupStoppedException told = assertThrows(
+                    GroupStoppedException.class, () -> client.execute(Chronicle.TAG, Chronicle.line("never")));
+            assertTrue(String.valueOf(told.getMessage()).contains("replica 0: the program has crashed it"));
+            assertThrows(GroupStoppedException.class, () -> contract.client().execute(Chronicle.TAG, Chronicle.time()));
+            assertThrows(GroupStoppedException.class, contract.group::syncClocks);
+            Awaitility.await()
+                    .atMost(ContractGroup.PATIENCE)
+                    .until(() -> stops.size() == contract.group.guarantees().crashes() + 1);
+            assertEquals(
+                    contract.group.guarantees().crashes() > 0, stops.stream().anyMatch(stop -> !stop.groupStopped()));
+            assertTrue(stops.stream().anyMatch(ReplicaStop::groupStopped));
+        }
+    }
+
+    /** It fails while it answers, as a replica does that finds a bug in itself. */
+    @Test
+    void aReplicaThatStopsItselfIsToldToWhoeverListens() {
+        int last = replicas() - 1;
+        AtomicBoolean broken = new AtomicBoolean();
+        FaultyAnswers breaking = (replica, leaf) -> {
+            Invariants.check(replica != last || !broken.get(), "a test");
+            return leaf;
+        };
+        CompletableFuture<ReplicaStop> stop = new CompletableFuture<>();
+        try (ContractGroup contract = start(engine(), breaking);
+                Client client = contract.client()) {
+            contract.group.onStop(stop::complete);
+            broken.set(true);
+            CompletableFuture<Reply> reply = client.submit(Chronicle.TAG, Chronicle.line("the last one here"));
+            Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> stop.isDone() && reply.isDone());
+            assertEquals(last, stop.join().replica());
+            assertTrue(stop.join().reason().contains("a test"), stop.join().reason());
+            assertEquals(contract.group.guarantees().crashes() == 0, stop.join().groupStopped());
+            assertEquals(stop.join().groupStopped(), reply.isCompletedExceptionally());
+        }
+    }
+
+    /** Guarantee: forged commands never execute. */
+    @Test
+    void aForgedCommandChangesNothingOnAnyReplica() {
+        Identity alice = Identities.generate();
+        try (ContractGroup contract = start();
+                Client client = contract.client()) {
+            assertTrue(contract.group.guarantees().promises(Promise.FORGED_COMMANDS_NEVER_EXECUTE));
+            client.execute(Chronicle.TAG, Chronicle.line("genuine"));
+            List<SortedMap<String, Digest>> before = roots(contract);
+            forgeries(contract, alice).forEach(contract::submitToAll);
+            client.execute(Chronicle.TAG, Chronicle.time()); // whatever came before is dealt with by now
+            List<SortedMap<String, Digest>> after = roots(contract);
+            assertEquals(chronicles(before), chronicles(after));
+            assertOneHistory(contract, 1);
+        }
+    }
+
+    @Test
+    void malformedAndOversizedCommandsAreRefusedAndTheGroupGoesOn() {
+        Identity attacker = Identities.generate();
+        try (ContractGroup contract = start();
+                Client client = contract.client()) {
+            ByteString tooLarge = ByteString.copyFrom(new byte[Limits.ENVELOPE_BYTES_MAX]);
+            contract.submitToAll(ByteString.EMPTY);
+            contract.submitToAll(ByteString.copyFromUtf8("no envelope at all"));
+            contract.submitToAll(tooLarge);
+            contract.submitToAll(contract.envelope(attacker, 1, tooLarge));
+            contract.submitToAll(contract.envelope(attacker, 0, Chronicle.line("number 0")));
+            contract.submitToAll(contract.envelope(attacker, Long.MAX_VALUE, Chronicle.line("the last number")));
+            assertThrows(IllegalArgumentException.class, () -> client.submit(Chronicle.TAG, tooLarge));
+            assertTrue(
+                    client.execute(Chronicle.TAG, ByteString.copyFromUtf8("?")).is(CoreStatus.MALFORMED_COMMAND));
+            assertTrue(client.execute(Chronicle.TAG, Chronicle.answerOf(Limits.RESULT_BYTES_MAX + 1))
+                    .is(CoreStatus.RESULT_TOO_LARGE));
+            assertTrue(client.execute(77, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
+            ByteString large = Chronicle.line("x".repeat(1 << 20));
+            assertEquals("0", client.execute(Chronicle.TAG, large).text());
+            assertOneHistory(contract, 1);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aCommandThatOverflowsTheStackIsRefusedAndTheGroupGoesOn() {
+        try (ContractGroup contract = start();
+                Client client = contract.client()) {
+            assertEquals(
+                    "99", client.execute(Chronicle.TAG, Chronicle.calls(99)).text());
+            assertEquals(
+                    Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()),
+                    client.execute(Chronicle.TAG, Chronicle.calls(Long.MAX_VALUE)));
+            assertEquals(
+                    "0",
+                    client.execute(Chronicle.TAG, Chronicle.line("the next")).text());
+            assertOneHistory(contract, 1);
+            assertTrue(contract.settled().stream().allMatch(ReplicaStatus::running));
+        }
+    }
+
+    @Test
+    void closingUnderLoadLeavesNoFutureWaitingAndNoThread() {
+        List<Thread> before = threads();
+        ContractGroup contract = start();
+        List<CompletableFuture<Reply>> replies = load(contract, CLIENTS);
+        contract.close();
+        ContractGroup.awaitAll(replies);
+        replies.forEach(reply -> reply.handle((answer, failure) -> {
+                    if (failure != null) {
+                        assertInstanceOf(ClientException.class, failure);
+                    }
+                    return true;
+                })
+                .join());
+        assertThrows(ClientException.class, contract::client);
+        contract.close();
+        assertNoThreadBeside(before);
+    }
+
+    @Test
+    @Tag("full")
+    void manyLivesLeaveNoThreadBehind() {
+        List<Thread> before = threads();
+        for (int life = 0; life < lives(); life++) {
+            try (ContractGroup contract = start();
+                    Client client = contract.client()) {
+                client.execute(Chronicle.TAG, Chronicle.line("alive"));
+            }
+        }
+        assertNoThreadBeside(before);
+    }
+
+    @Test
+    void aSnapshotRestoredIntoAFreshHostHasEqualRootsAndChainHead() throws Exception {
+        try (ContractGroup contract = start()) {
+            ContractGroup.awaitAll(load(contract, 2));
+            contract.group.syncClocks();
+            ReplicaStatus status = contract.settled().get(0);
+            for (int replica : contract.running()) {
+                BatchExecutor fresh = freshHost(contract);
+                assertNotEquals(status.stateRoots(), fresh.stateRoots());
+                fresh.restore(contract.group.snapshot(replica));
+                assertEquals(status.stateRoots(), fresh.stateRoots());
+                assertEquals(status.chainHead(), fresh.chainHead());
+                assertEquals(status.sequence(), fresh.sequence());
+            }
+        }
+    }
+
+    @Test
+    void eventsArriveInOrderAndTrueAlthoughOneReplicaFalsifiesThem() {
+        List<TopicEvent> heard = new CopyOnWriteArrayList<>();
+        try (ContractGroup contract = start(engine(), Lies.inEvents(0));
+                Client client = contract.client();
+                var subscription = client.subscribe(Chronicle.TOPIC, heard::add)) {
+            for (int i = 0; i < OPERATIONS; i++) {
+                client.execute(Chronicle.TAG, Chronicle.line("line " + i));
+            }
+            if (contract.f() == 0) {
+                declined(contract, "with f = 0 falsified events are believed");
+                return;
+            }
+            Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> heard.size() == OPERATIONS);
+            for (int i = 0; i < OPERATIONS; i++) {
+                assertEquals(i + 1, heard.get(i).number());
+                assertEquals("line " + i, heard.get(i).payload().toStringUtf8());
+            }
+            assertTrue(subscription != null);
+        }
+    }
+
+    @Test
+    void listenersMayWaitForRepliesThemselves() {
+        List<Reply> answers = new CopyOnWriteArrayList<>();
+        List<Client.Subscription> subscriptions = new ArrayList<>();
+        try (ContractGroup contract = start();
+                Client asking = contract.client();
+                Client telling = contract.client()) {
+            for (int i = 0; i < 4; i++) {
+                AtomicBoolean told = new AtomicBoolean();
+                subscriptions.add(asking.subscribe(Chronicle.TOPIC, event -> {
+                    if (told.compareAndSet(false, true)) {
+                        answers.add(asking.execute(Chronicle.TAG, Chronicle.line("heard")));
+                    }
+                }));
+            }
+            telling.execute(Chronicle.TAG, Chronicle.line("tell"));
+            Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> answers.size() == 4);
+            subscriptions.forEach(Client.Subscription::close);
+        }
+    }
+
+    @Test
+    void theFirstCommandRunsAtAnAgreedTime() {
+        try (ContractGroup contract = start();
+                Client client = contract.client()) {
+            assertEquals("1000000", agreedTime(client));
+        }
+    }
+
+    @Test
+    void agreedTimeAdvancesAndOneLyingClockCannotPushIt() {
+        try (ContractGroup contract = start();
+                Client client = contract.client()) {
+            assertEquals("1000000", agreedTime(client));
+            contract.group
+                    .replicas()
+                    .get(0)
+                    .submitAsReplica(CoreCommands.clockReading(Long.MAX_VALUE))
+                    .join();
+            if (contract.f() == 0) {
+                assertEquals(Long.toString(Long.MAX_VALUE), agreedTime(client));
+                declined(contract, "with f = 0 a clock that lies is believed");
+                return;
+            }
+            assertEquals("1000000", agreedTime(client));
+            contract.clockMicros.set(2_000_000);
+            contract.group.syncClocks();
+            assertEquals("2000000", agreedTime(client));
+        }
+    }
+}

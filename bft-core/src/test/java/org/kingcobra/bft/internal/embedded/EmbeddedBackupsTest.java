@@ -1,0 +1,171 @@
+package org.kingcobra.bft.internal.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
+
+import com.google.common.io.Resources;
+import com.google.common.primitives.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+class EmbeddedBackupsTest {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+
+    private final Path folder;
+    private final Path file;
+
+    EmbeddedBackupsTest(@TempDir Path folder) {
+        this.folder = folder;
+        this.file = folder.resolve("backup");
+    }
+
+    private Backups.Backup backUp(int n, int lines) throws IOException, InterruptedException {
+        try (ReplicaGroup group = Replicas.embedded(n, Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            IntStream.range(0, lines).forEach(line -> append(client, "line " + line));
+            return Backups.take(group, file);
+        }
+    }
+
+    private Backups.Recovery recover(Mount... mounts) throws IOException {
+        return Backups.recover(file, 4, GroupOptions.in(folder.resolve("new")), mounts);
+    }
+
+    /** Changes the first byte of a text in the backup, and mends the checksum. */
+    private void forge(String text) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[Bytes.indexOf(bytes, text.getBytes(StandardCharsets.UTF_8))] ^= 1;
+        int body = bytes.length - Digest.BYTES;
+        Digest.of(Arrays.copyOf(bytes, body)).bytes().copyTo(bytes, body);
+        Files.write(file, bytes);
+    }
+
+    @Test
+    void aGroupInMemoryGoesOnInAFolderOfAnotherSize() throws Exception {
+        Backups.Backup backup = backUp(1, 300);
+
+        Backups.Recovery recovery = recover(Chronicle.MOUNT);
+
+        assertEquals(
+                List.of(backup.sequence(), backup.group(), List.of()),
+                List.of(recovery.sequence(), recovery.oldGroup(), recovery.warnings()));
+        for (int start = 0; start < 2; start++) {
+            try (ReplicaGroup group = Replicas.embedded(4, GroupOptions.in(folder.resolve("new")), Chronicle.MOUNT);
+                    Client client = group.client(ALICE)) {
+                assertEquals(recovery.genesis(), group.genesis());
+                assertEquals(300 + start, append(client, "after the recovery"));
+            }
+        }
+    }
+
+    @Test
+    void aBackupWithAnyOneByteChangedOrCutShortIsRefused() throws Exception {
+        backUp(1, 2);
+        byte[] bytes = Files.readAllBytes(file);
+
+        for (int at = 0; at < bytes.length; at++) {
+            bytes[at] ^= 1;
+            Files.write(file, bytes);
+            assertThrows(IOException.class, () -> recover(Chronicle.MOUNT), "byte " + at);
+            bytes[at] ^= 1;
+        }
+        for (int length : new int[] {0, 10, bytes.length / 2, bytes.length - 1, bytes.length + 1}) {
+            Files.write(file, Arrays.copyOf(bytes, length));
+            assertThrows(IOException.class, () -> recover(Chronicle.MOUNT), length + " bytes");
+        }
+        assertFalse(Files.exists(folder.resolve("new")));
+    }
+
+    @Test
+    void aForgedPageIsRefusedAlthoughTheChecksumFits() throws Exception {
+        backUp(1, 300);
+        forge("line 17");
+
+        assertTrue(String.valueOf(assertThrows(IOException.class, () -> recover(Chronicle.MOUNT))
+                        .getMessage())
+                .contains("no quorum has signed"));
+    }
+
+    @Test
+    void aForgedBatchIsRefusedAlthoughTheChecksumFits() throws Exception {
+        backUp(1, 5);
+        forge("line 3");
+        assertTrue(String.valueOf(assertThrows(IOException.class, () -> recover(Chronicle.MOUNT))
+                        .getMessage())
+                .contains("the backup was altered"));
+    }
+
+    /** The sample was written once and is never renewed: every later release must recover it. */
+    @Test
+    void theKeptBackupOfVersionOneIsRecovered() throws Exception {
+        Files.write(file, Resources.toByteArray(Resources.getResource("golden/backup-1.bin")));
+        assertEquals(List.of(), recover(Chronicle.MOUNT).warnings());
+        try (ReplicaGroup group = Replicas.embedded(4, GroupOptions.in(folder.resolve("new")), Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            assertEquals(3, append(client, "after the recovery"));
+        }
+    }
+
+    @Test
+    void servicesThatAnswerDifferentlyGetAWarning() throws Exception {
+        Path old = folder.resolve("old");
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
+                Client client = group.client(ALICE)) {
+            client.execute("first");
+            client.execute("second");
+            Backups.take(group, file);
+        }
+        for (Path from : List.of(file, old)) {
+            GroupOptions options = GroupOptions.in(folder.resolve(from.getFileName() + "-new"));
+            List<String> warnings =
+                    Backups.recover(from, 1, options, answering("b")).warnings();
+            assertTrue(
+                    warnings.stream().anyMatch(warning -> warning.contains("answered differently")),
+                    from + ": " + warnings);
+        }
+    }
+
+    private static Mount answering(String answer) {
+        return new Mount(1, "echo", space -> (command, context) -> Reply.done(answer));
+    }
+
+    @Test
+    void otherServicesAreRefused() throws Exception {
+        backUp(1, 2);
+
+        assertTrue(String.valueOf(assertThrows(
+                                IOException.class,
+                                () -> recover(new Mount(1, "other", space -> (command, context) -> Reply.DONE)))
+                        .getMessage())
+                .contains("chronicle"));
+    }
+
+    @Test
+    void noBackupReplacesAFile() throws Exception {
+        Files.writeString(file, "yesterday's");
+
+        assertThrows(IOException.class, () -> backUp(1, 1));
+        assertEquals("yesterday's", Files.readString(file));
+    }
+}

@@ -1,0 +1,170 @@
+package org.kingcobra.bft.internal.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.Shop.BILLING;
+import static org.kingcobra.bft.internal.execution.Shop.NEW;
+import static org.kingcobra.bft.internal.execution.Shop.OLD;
+import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.execution.Shop;
+import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.model.Identity;
+
+/** Services change in an embedded group: while it runs, and between two starts from its folder. */
+class UpgradeIT {
+    private static final ByteString ADD = ByteString.copyFromUtf8("add");
+
+    @TempDir
+    Path folder;
+
+    private Durability durability = Durability.ASYNC;
+
+    private GroupOptions options() {
+        return GroupOptions.DEFAULT.withFolder(folder, durability);
+    }
+
+    private void run(Consumer<Client> work, Mount... mounts) {
+        try (ReplicaGroup group = Replicas.embedded(4, options(), mounts);
+                Client client = group.client(Identities.generate())) {
+            work.accept(client);
+        }
+    }
+
+    private static void add(Client client, int times) {
+        for (int i = 0; i < times; i++) {
+            client.execute("add").orThrow();
+        }
+    }
+
+    private static void install(ReplicaGroup group, int replica, Mount... mounts) {
+        group.crash(replica);
+        group.restart(replica, mounts);
+        await(() -> group.services(replica).stream()
+                .noneMatch(service -> service.awaitedVoters().contains(replica)));
+    }
+
+    private static void assertRefused(String reason, Executable start) {
+        String message =
+                String.valueOf(assertThrows(GroupStartException.class, start).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void anOldFolderGainsACollectionAServiceAndAVersion(boolean hasSnapshot) {
+        int stock =
+                2 + (hasSnapshot ? ReplicaSetup.rulesForThisHeap(options(), 4).checkpointInterval() : 0);
+        run(client -> add(client, stock), OLD);
+        run(client -> assertEquals("1", client.execute(BILLING.tag(), ADD).text()), NEW.withVersions(1, 1), BILLING);
+        assertRefused("does not mount it under tag 2", () -> run(client -> {}, OLD));
+        run(client -> assertEquals("1", client.execute("price").text()), NEW, BILLING);
+        assertRefused("version 2 of the service shop", () -> run(client -> {}, OLD, BILLING));
+        run(
+                client -> assertEquals(
+                        List.of("2", "" + (stock + 1)),
+                        List.of(
+                                client.execute("price").text(),
+                                client.execute("add").text())),
+                NEW,
+                BILLING);
+    }
+
+    @Test
+    void aNewCommandIsRefusedAlikeUntilTheLastReplicaIsUpgraded() {
+        durability = Durability.DURABLE;
+        try (ReplicaGroup group = Replicas.embedded(4, options(), OLD);
+                Client client = group.client(Identities.generate())) {
+            for (int replica = 3; replica >= 0; replica--) {
+                assertEquals(
+                        "MALFORMED_COMMAND, without effect: unknown command",
+                        client.execute("price").toString());
+                assertTrue(client.execute(BILLING.tag(), ADD).is(CoreStatus.UNKNOWN_SERVICE));
+                install(group, replica, NEW, BILLING);
+            }
+            assertEquals(
+                    List.of("1", "1"),
+                    List.of(
+                            client.execute("price").text(),
+                            client.execute(BILLING.tag(), ADD).text()));
+            await(() -> List.of(0, 1, 2, 3).stream()
+                            .map(replica -> group.status(replica).stateRoots())
+                            .distinct()
+                            .count()
+                    == 1);
+            assertEquals(List.of(), client.faults());
+        }
+    }
+
+    @Test
+    void afterTheAuthoritysOrderTheOldReplicaStopsAndComesBackWithTheNewRelease() throws Exception {
+        Identity authority = Identities.generate();
+        try (ReplicaGroup group = Replicas.embedded(
+                        4, GroupOptions.DEFAULT.withAuthority(authority.id()), NEW.withVersions(1, 1));
+                Client client = group.client(authority)) {
+            List.of(1, 2, 3).forEach(replica -> install(group, replica, NEW));
+            assertEquals(List.of(0), group.services(3).get(0).awaitedVoters());
+            CompletableFuture<String> stop = new CompletableFuture<>();
+            group.onStop(stopped -> stop.complete(stopped.replica() + ": " + stopped.reason()));
+            new GroupAuthority(client).upgrade(Shop.TAG, 2);
+            assertEquals("1", client.execute("price").text());
+            assertTrue(
+                    stop.get(1, TimeUnit.MINUTES).startsWith("0: the group runs version 2 of the service shop"),
+                    stop.get());
+            assertFalse(group.status(0).running());
+            group.restart(0, NEW);
+            await(() -> group.services(0).get(0).versionInForce() == 2);
+            assertEquals(List.of(), client.faults());
+        }
+    }
+
+    @Test
+    void servicesWhoseAnnouncementFitsNoEnvelopeAreRefusedAtTheStart() {
+        GroupOptions small = GroupOptions.DEFAULT.withSettings(new GroupOptions.EngineSettings(1_000, 10, 1_024));
+        Mount wordy = new Mount(Shop.TAG, "shop" + "s".repeat(1_024), OLD.factory());
+        assertRefused(
+                "raise envelopeBytesMax",
+                () -> Replicas.embedded(4, small, wordy).close());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DURABLE", "ASYNC"})
+    void codeThatAnswersTheLogDifferentlyDoesNotStartAndNamesTheBatch(Durability mode) {
+        durability = mode;
+        long[] batch = new long[1];
+        run(client -> client.execute("add"), new Mount(Shop.TAG, "shop", space -> {
+            var shop = Shop.adding(space, 1);
+            return (command, context) -> {
+                batch[0] = command.sequence();
+                return shop.apply(command, context);
+            };
+        }));
+        Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
+        assertRefused("answer batch " + batch[0] + " differently", () -> run(client -> {}, changed));
+        run(client -> assertEquals("2", client.execute("add").text()), OLD);
+    }
+}

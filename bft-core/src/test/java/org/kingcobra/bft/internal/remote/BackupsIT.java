@@ -1,0 +1,189 @@
+package org.kingcobra.bft.internal.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
+
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.contract.ContractGroup;
+import org.kingcobra.bft.internal.net.FreeAddresses;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.ClientPolicy;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Identity;
+
+/** Backups of groups on the network, and the groups that are founded on them. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class BackupsIT {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+    private static final Identity BOB = Identities.wellKnown("bob");
+
+    private final Path folder;
+    private final LoopbackGroup group;
+
+    BackupsIT(@TempDir Path folder) {
+        this.folder = folder;
+        this.group = new LoopbackGroup(folder.resolve("group"), 4);
+    }
+
+    @AfterEach
+    void close() {
+        group.close();
+    }
+
+    private Backups.Recovery recover(Path from, String name, Identity... authority) throws IOException {
+        return Backups.recover(
+                from,
+                Backups.OldGroup.of(group.config, authority),
+                new Backups.NewGroup(
+                        folder.resolve(name),
+                        List.copyOf(group.config.addresses().values())),
+                Chronicle.MOUNT);
+    }
+
+    private LoopbackGroup recovered(String name) {
+        return new LoopbackGroup(GroupConfig.load(folder.resolve(name).resolve(GroupConfig.FILE_NAME)));
+    }
+
+    private static void assertRefused(String reason, Executable call) {
+        String message = String.valueOf(assertThrows(IOException.class, call).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void aRecoveredGroupKeepsTheStateThePolicyAndAnAuthorityOfSeveralKeys() throws Exception {
+        group.start(0, 1, 2, 3);
+        GroupAuthority authority = new GroupAuthority(group.client(LoopbackGroup.AUTHORITY));
+        authority.permit(ALICE.id());
+        authority.serve(ClientPolicy.LISTED);
+        Authority twoOfThree = new Authority(
+                List.of(
+                        LoopbackGroup.AUTHORITY.id(),
+                        BOB.id(),
+                        Identities.generate().id()),
+                2);
+        authority.transferTo(twoOfThree);
+        Client alice = group.client(ALICE);
+        IntStream.range(0, 40).forEach(line -> append(alice, "line " + line));
+        Path file = folder.resolve("backup");
+
+        assertRefused("neither to the authority nor to a replica", () -> Backups.take(group.config, ALICE, file));
+        assertEquals(List.of(folder.resolve("group")), MoreFiles.listFiles(folder));
+        Backups.Backup backup = Backups.take(group.config, ContractGroup.replica(1), file);
+        append(alice, "after the backup");
+        group.close();
+
+        assertRefused("needs the old group's authority", () -> recover(file, "new", LoopbackGroup.AUTHORITY));
+        assertEquals(
+                backup.sequence(),
+                recover(file, "new", LoopbackGroup.AUTHORITY, BOB).sequence());
+        assertRefused("is not empty", () -> recover(file, "new", LoopbackGroup.AUTHORITY, BOB));
+        try (LoopbackGroup next = recovered("new")) {
+            Folders.delete(next.folder(3)); // This host did not get its copy.
+            next.start(0, 1, 2, 3);
+
+            assertEquals(Optional.of(twoOfThree), next.config.chain().newest().authority());
+            assertEquals(40, append(next.client(ALICE), "in the new group"));
+            assertEquals("line 39", next.lines(3, 41).get(39));
+            try (Client stranger = Clients.connect(
+                            next.config, Identities.generate(), ClientOptions.DEFAULT.withTimeouts(500, 2_000));
+                    Client ofOldGroup =
+                            Clients.connect(group.config, ALICE, ClientOptions.DEFAULT.withTimeouts(500, 1_000))) {
+                assertThrows(ClientException.class, stranger::awaitConnected);
+                assertThrows(ClientException.class, ofOldGroup::awaitConnected);
+            }
+        }
+    }
+
+    /** A quorum of retired keys can sign a second chain. The operator's group.yaml tells which one is true. */
+    @Test
+    void aStateWithAnotherChainThanTheGroupFileIsRefused() throws Exception {
+        group.start(0, 1, 2, 3);
+        new GroupAuthority(group.client(LoopbackGroup.AUTHORITY))
+                .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1));
+        Path file = folder.resolve("backup");
+        Backups.take(group.config, BOB, file);
+        group.close();
+
+        ConfigurationChain root = ConfigurationChain.of(group.config.genesis());
+        ConfigurationChain.ChainLink link = ConfigurationChain.ChainLink.unsigned(
+                new Configuration(1, root.newest().members(), Optional.of(Authority.of(ALICE.id()))));
+        GroupConfig known = new GroupConfig(
+                group.config.genesis(),
+                root.trusting(List.of(link)),
+                group.config.rules(),
+                group.config.addresses(),
+                group.config.clients(),
+                group.config.services(),
+                group.config.keyFolder(),
+                Optional.empty());
+        assertRefused(
+                "its configuration 1 is not the group's",
+                () -> Backups.recover(
+                        file,
+                        Backups.OldGroup.of(known, ALICE),
+                        new Backups.NewGroup(folder.resolve("new"), List.of(FreeAddresses.next())),
+                        Chronicle.MOUNT));
+    }
+
+    @Test
+    void oneSurvivingFolderIsEnoughAndNoBackupIsTakenWithoutAQuorum() throws Exception {
+        group.start(0, 1, 2, 3);
+        Client alice = group.client(ALICE);
+        IntStream.range(0, 40).forEach(line -> append(alice, "line " + line));
+        group.lines(1, 40);
+        group.crash(2, 3);
+
+        assertRefused(
+                "kingcobra recover",
+                () -> Backups.take(
+                        group.config,
+                        LoopbackGroup.AUTHORITY,
+                        folder.resolve("backup"),
+                        new Backups.Pace(1 << 20, Duration.ZERO)));
+        group.close();
+        Files.move(group.folder(1), folder.resolve("survivor"));
+        Folders.delete(group.config.keyFolder());
+
+        assertRefused(
+                "another group",
+                () -> Backups.recover(
+                        folder.resolve("survivor"),
+                        Backups.OldGroup.of(new LoopbackGroup(folder, 4).config, LoopbackGroup.AUTHORITY),
+                        new Backups.NewGroup(folder.resolve("new"), List.of(FreeAddresses.next())),
+                        Chronicle.MOUNT));
+        assertEquals(
+                folder.resolve("survivor"),
+                recover(folder.resolve("survivor"), "new", LoopbackGroup.AUTHORITY)
+                        .source());
+        try (LoopbackGroup next = recovered("new")) {
+            next.start(0, 1, 2);
+
+            assertEquals(40, append(next.client(ALICE), "in the new group"));
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package org.kingcobra.bft.internal.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
+import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.contract.ContractGroup;
+import org.kingcobra.bft.internal.contract.ContractSupport;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.net.FreeAddresses;
+import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.membership.ClientPolicy;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+/** Replicas on the network start in any order, and come back by themselves. */
+class NetworkRecoveryIT {
+    @Test
+    void aLateReplicaBootsFirstButAWipedOneRejoinsAndAllOutliveACrash(@TempDir Path folder) throws Exception {
+        var unusedScheme = Ed25519.fastest(); // Its provider starts a thread of its own.
+        List<Thread> before = ContractSupport.threads();
+        try (LoopbackGroup group = new LoopbackGroup(folder, 4)) {
+            group.start(0, 1, 2);
+            Client client = group.client(Identities.generate());
+            List<String> events = new CopyOnWriteArrayList<>();
+            var unused = client.subscribe(
+                    Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
+            assertEquals(0, append(client, "three"));
+            group.start(3);
+            assertEquals(false, group.server(3).endpoint.replica.inspectNode(ReplicaNode::isLaterIncarnation));
+
+            group.wipe(0);
+            assertEquals(1, append(client, "leader lost"));
+            assertEquals(
+                    Optional.empty(),
+                    Clients.status(group.config, LoopbackGroup.WAIT)
+                            .replicas()
+                            .get(0)
+                            .health());
+            group.start(0);
+            assertEquals(true, group.server(0).endpoint.replica.inspectNode(ReplicaNode::isLaterIncarnation));
+            await(() -> events.equals(List.of("three", "leader lost")));
+
+            IntStream.range(0, 4).forEach(replicaId -> group.server(replicaId).crash());
+            CompletableFuture<Reply> pending = client.submit(Chronicle.TAG, Chronicle.line("pending"));
+            group.start(0, 1, 3);
+            assertEquals("2", pending.join().text());
+            assertEquals("3", client.read(Chronicle.TAG, ByteString.EMPTY).text());
+            await(() -> append(client, "later") > 0 && events.contains("later"));
+            assertEquals(List.of(), client.faults());
+            assertOnlyProofIsListed(group, client);
+        }
+        ContractSupport.assertNoThreadBeside(before);
+    }
+
+    private static void assertOnlyProofIsListed(LoopbackGroup group, Client client) {
+        reportEquivocation(group, 0, 2, ContractGroup.replica(0));
+        reportEquivocation(group, 1, 3, ContractGroup.replica(3));
+        await(() -> !client.faults().isEmpty());
+        assertTrue(append(client, "served") > 0);
+        assertEquals(
+                List.of(3), client.faults().stream().map(ReplicaFault::replica).toList());
+    }
+
+    private static void reportEquivocation(LoopbackGroup group, int reporter, int accused, Identity signer) {
+        List<ClientId> keys = new ArrayList<>(group.config.genesis().replicas());
+        Collections.swap(keys, accused, keys.indexOf(signer.id()));
+        Membership claimed = new Membership(group.config.genesis().groupId(), 0, keys, Ed25519.fastest());
+        Function<Digest, Vote> vote =
+                digest -> claimed.sign(accused, signer, SignedKind.WRITE, claimed.slot(0, 1), digest);
+        Evidence evidence = new Evidence.Equivocation(vote.apply(Digest.ZERO), vote.apply(claimed.group()));
+        group.server(reporter).endpoint.replica.peerLog().report(evidence, claimed);
+    }
+
+    @Test
+    void clientsFollowTheGroupToAnotherKeyAndAddress(@TempDir Path folder) throws InterruptedException {
+        try (LoopbackGroup group = new LoopbackGroup(folder, 1)) {
+            group.start(0);
+            Client client = group.client(LoopbackGroup.AUTHORITY);
+            GroupAuthority authority = new GroupAuthority(client);
+            Address elsewhere = FreeAddresses.next();
+            assertEquals(0, append(client, "before"));
+            var unusedLearner = authority.add(5, ContractGroup.replica(5).id(), elsewhere.toString());
+            assertTrue(group.join(5, LoopbackGroup.options(5).withListen(elsewhere))
+                    .awaitReady(LoopbackGroup.WAIT));
+            assertEquals(List.of(5), authority.remove(0, true).voters());
+            await(() -> !ContractSupport.agreedTime(client).isEmpty()
+                    && !group.server(0).status().running());
+            assertEquals(Optional.empty(), group.server(0).awaitStop());
+            Path file = folder.resolve(GroupConfig.FILE_NAME);
+            group.config.withChain(authority.chain(group.config.genesis())).save(file);
+            assertEquals(
+                    authority.configuration(), GroupConfig.load(file).chain().newest());
+            try (Client pinned = group.client(GroupConfig.load(file), Identities.generate())) {
+                assertEquals(
+                        "1", pinned.read(Chronicle.TAG, ByteString.EMPTY).text(), "only its chain has the address");
+            }
+            try (Client late = Clients.connect(
+                    group.config.withAddresses(Map.of(5, elsewhere)), Identities.generate(), LoopbackGroup.CLIENT)) {
+                assertEquals(1, append(late, "after"));
+                List<String> events = new CopyOnWriteArrayList<>();
+                authority.serve(ClientPolicy.LISTED);
+                var unused = late.subscribe(
+                        Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
+                assertEquals(2, append(client, "secret"));
+                authority.permit(late.id());
+                await(() -> append(client, "public") > 0 && !events.isEmpty());
+                assertEquals("public", events.get(0));
+            }
+        }
+    }
+}

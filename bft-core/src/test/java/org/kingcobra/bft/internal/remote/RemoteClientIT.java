@@ -1,0 +1,222 @@
+package org.kingcobra.bft.internal.remote;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
+import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.contract.ContractSupport;
+import org.kingcobra.bft.internal.net.FreeAddresses;
+import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+
+/** The contract of {@link Client} over sockets. The tests share one group, whose replica 3 speaks the oldest format. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RemoteClientIT {
+    private LoopbackGroup group;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws InterruptedException {
+        group = new LoopbackGroup(folder, 4);
+        ReplicaServer oldest = group.join(
+                3, LoopbackGroup.options(3).withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.V1)));
+        group.start(0, 1, 2);
+        assertTrue(oldest.awaitReady(LoopbackGroup.WAIT));
+    }
+
+    @AfterAll
+    void close() {
+        group.close();
+    }
+
+    private List<String> lines(int replica, String prefix) {
+        return group.server(replica).inspect(Chronicle.class, Chronicle::lines).stream()
+                .filter(line -> line.startsWith(prefix))
+                .toList();
+    }
+
+    @Test
+    void impatientClientsSeeOneOrderAndActOnceWhileCertificatesAreRenewed() {
+        ClientOptions impatient = LoopbackGroup.CLIENT.withTimeouts(20, LoopbackGroup.CLIENT.timeoutMillis());
+        try (Client one = Clients.connect(group.config, Identities.generate(), impatient);
+                Client other = group.client(Identities.generate())) {
+            List<CompletableFuture<Reply>> replies = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                replies.add((i % 2 == 0 ? one : other).submit(Chronicle.TAG, Chronicle.line("order " + i)));
+                if (i % 25 == 0) {
+                    group.server(i / 25).renewCertificate();
+                }
+            }
+            assertEquals(
+                    100,
+                    replies.stream()
+                            .map(reply -> reply.join().text())
+                            .distinct()
+                            .count());
+            await(() -> lines(0, "order").size() == 100 && lines(3, "order").equals(lines(0, "order")));
+            assertEquals(List.of(), one.faults());
+        }
+    }
+
+    @Test
+    void clientsOfOneIdentityWorkSideBySideUpToTheLimit() {
+        Identity alice = Identities.generate();
+        Client older = group.client(alice);
+        Client newer = group.client(alice);
+        long place = append(older, "same");
+        assertEquals(place + 1, append(newer, "same"));
+        assertEquals(place + 2, append(older, "same"));
+
+        List<Client> others = IntStream.range(2, Limits.CONNECTED_INSTANCES_MAX)
+                .mapToObj(instance -> group.client(alice))
+                .toList();
+        others.forEach(
+                other -> other.subscribe("linked to all replicas", event -> {}).close());
+        try (Client extra = Clients.connect(group.config, alice, ClientOptions.DEFAULT.withTimeouts(100, 500))) {
+            await(() -> assertThrows(NotSentException.class, () -> append(extra, "too many"))
+                    .toString()
+                    .contains("this key has 64 connected instances"));
+            assertEquals(place + 3, append(older, "same"));
+            others.forEach(Client::close);
+            Awaitility.await()
+                    .atMost(LoopbackGroup.WAIT)
+                    .ignoreException(NotSentException.class)
+                    .untilAsserted(extra::awaitConnected);
+        }
+        assertEquals(List.of(), lines(0, "too many"));
+        assertEquals(List.of(), newer.faults());
+    }
+
+    @Test
+    void aClientMayStartBeforeItsGroup(@TempDir Path folder) throws InterruptedException {
+        try (LoopbackGroup late = new LoopbackGroup(folder, 1);
+                Client client = Clients.connect(late.config, Identities.generate(), LoopbackGroup.CLIENT)) {
+            CompletableFuture<Reply> reply = client.submit(Chronicle.TAG, Chronicle.line("early"));
+            late.start(0);
+            assertEquals("0", reply.join().text());
+        }
+    }
+
+    /** The reader's file is wrong: its address of replica 1 leads to replica 0. */
+    @Test
+    @Tag("smoke")
+    void readsAndEventsShowWhatAnotherClientHasCompleted() {
+        Client writer = group.client(Identities.generate());
+        Address alias = new Address(
+                "127.0.0.1", requireNonNull(group.config.addresses().get(0)).port());
+        Client reader = group.client(group.config.withAddress(1, alias), Identities.generate());
+        List<String> events = new CopyOnWriteArrayList<>();
+        var unused = reader.subscribe(
+                Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
+        List<String> written = List.of("first", "0123456789".repeat(60_000), "last");
+        for (String line : written) {
+            assertEquals(
+                    Long.toString(append(writer, line) + 1),
+                    reader.read(Chronicle.TAG, ByteString.EMPTY).text());
+        }
+        await(() -> events.equals(written));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> append(writer, "x".repeat(group.config.rules().envelopeBytesMax())));
+    }
+
+    @Test
+    void aCallbackMayWaitForAnAnswerAndCloseItsClient() {
+        Client client = group.client(Identities.generate());
+        String time = client.submit(Chronicle.TAG, Chronicle.time())
+                .thenApply(first -> {
+                    try (client) {
+                        return ContractSupport.agreedTime(client);
+                    }
+                })
+                .join();
+        assertTrue(Long.parseLong(time) > 0);
+        assertThrows(GroupClosedException.class, () -> append(client, "closed"));
+    }
+
+    @Test
+    void statusShowsEachFormatAndTheLeader() {
+        await(() -> {
+            GroupStatus status = Clients.status(group.config, LoopbackGroup.WAIT);
+            return status.faultsStillTolerated() == 1 && status.leader().isPresent();
+        });
+        GroupStatus partial = Clients.status(group.config.withAddress(1, FreeAddresses.next()), LoopbackGroup.WAIT);
+        assertEquals(
+                List.of(2, 0, 2, 1),
+                partial.replicas().stream()
+                        .map(replicaId -> replicaId
+                                .report()
+                                .map(GroupStatus.SelfReport::formatVersion)
+                                .orElse(0))
+                        .toList());
+        assertTrue(partial.faultsStillTolerated() <= 0);
+    }
+
+    @Test
+    void withoutAQuorumNothingIsSent() {
+        GroupConfig cut = group.config.withAddress(0, FreeAddresses.next()).withAddress(1, FreeAddresses.next());
+        Client client = Clients.connect(cut, Identities.generate(), ClientOptions.DEFAULT.withTimeouts(100, 500));
+        CompletableFuture<Reply> waiting;
+        try (client) {
+            String message = assertThrows(NotSentException.class, () -> append(client, "unsent"))
+                    .toString();
+            assertTrue(message.contains("expected 3 ready replicas"), message);
+            assertThrows(NotSentException.class, client::awaitConnected);
+            waiting = client.submitRead(Chronicle.TAG, ByteString.EMPTY);
+        }
+        assertInstanceOf(
+                ClientException.class,
+                assertThrows(CompletionException.class, waiting::join).getCause());
+    }
+
+    @Test
+    void aSecondProcessGetsNeitherTheFolderNorThePortNorAnotherSeat(@TempDir Path other) {
+        Map.of(
+                        "folder",
+                        LoopbackGroup.options(0),
+                        "cannot listen",
+                        LoopbackGroup.options(0).withData(other),
+                        "key of replica 0",
+                        LoopbackGroup.options(1))
+                .forEach((expected, options) -> {
+                    String message = assertThrows(GroupStartException.class, () -> group.join(0, options))
+                            .toString();
+                    assertTrue(message.contains(expected), message);
+                });
+    }
+}
