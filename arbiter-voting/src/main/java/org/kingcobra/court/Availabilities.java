@@ -7,7 +7,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.request.RequestTerms;
+import org.kingcobra.request.ServiceRequest.RequestTerms;
 
 /** The quality of service of each member, and how far it has served its requests. */
 final class Availabilities {

@@ -20,13 +20,13 @@ import org.kingcobra.court.Scores.ScoreKey;
 import org.kingcobra.fusion.service.ContractScore;
 import org.kingcobra.fusion.service.SensorAccused;
 import org.kingcobra.mac.DoubleSpend;
-import org.kingcobra.mac.DoubleSpendAttempted;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.request.MarketCourt;
 import org.kingcobra.request.RequestService;
+import org.kingcobra.request.RequestService.MarketCourt;
 
 /**
  * The court, as a typed service. It needs the ledger, and works with the market and fusion where they are mounted. It

@@ -21,9 +21,9 @@ import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.request.RequestService.RequestEnded;
-import org.kingcobra.request.RequestState;
-import org.kingcobra.request.RequestTerms;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.ServiceRequest.RequestTerms;
 import org.kingcobra.request.TypeId;
 
 /**

@@ -20,9 +20,9 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.MemberRecord.Note;
 import org.kingcobra.request.RequestService;
-import org.kingcobra.request.RequestState;
-import org.kingcobra.request.RequestTerms;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.ServiceRequest.RequestTerms;
 import org.kingcobra.request.TypeId;
 
 /**

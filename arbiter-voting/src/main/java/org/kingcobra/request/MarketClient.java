@@ -24,7 +24,9 @@ import org.kingcobra.request.MarketCommands.MakeSuggestion;
 import org.kingcobra.request.MarketCommands.OfferPage;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.Suggestion;
 import org.kingcobra.request.MarketCommands.WithdrawOffer;
+import org.kingcobra.request.MarketEvents.Removal;
 import org.kingcobra.request.MarketEvents.RequestClosed;
 import org.kingcobra.request.MarketEvents.RequestOpened;
 

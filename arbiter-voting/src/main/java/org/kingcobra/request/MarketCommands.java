@@ -11,6 +11,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.request.MarketEvents.TopicMessage;
 
 /**
  * The market's commands, queries and answers, beside {@link PurchaseOrder} . Send them with
@@ -207,6 +208,59 @@ public final class MarketCommands {
     public record ListSuggestions(long fromNumber) implements Query<List<Suggestion>> {
         public ListSuggestions {
             MarketArguments.number("suggestion", fromNumber);
+        }
+    }
+
+    /**
+     * A kind of service, defined once.
+     *
+     * @param schema the digest of the schema of its orders and goods; empty if they are free-form bytes
+     */
+    public record RequestType(String name, ClientId definer, Optional<Digest> schema, TypeTerms terms) {
+        public RequestType {
+            MarketArguments.name("type", name);
+        }
+    }
+
+    /**
+     * Something in a queue.
+     *
+     * @param number counted within the queue from 1: the order in which items came
+     * @param deliveries how often it was claimed; above 1, somebody claimed it and did not acknowledge
+     */
+    public record QueueItem(long number, ClientId publisher, int deliveries, ByteString body) {
+        public QueueItem {
+            MarketArguments.number("item", number);
+            MarketArguments.body(body);
+            checkArgument(deliveries >= 0, "expected at least 0 deliveries, got %s", deliveries);
+        }
+
+        QueueItem deliveredOnceMore() {
+            return new QueueItem(number, publisher, Math.addExact(deliveries, 1), body);
+        }
+    }
+
+    /** An enhancement that somebody asks for and a human decides on (M-REQ-09): open, then accepted or declined for good. */
+    public record Suggestion(long number, ClientId author, String text, State state, String reason) {
+        /** Where a suggestion stands. */
+        public enum State {
+            OPEN,
+            ACCEPTED,
+            DECLINED
+        }
+
+        public Suggestion {
+            MarketArguments.number("suggestion", number);
+            MarketArguments.text("suggestion", text);
+            if (state == State.OPEN) {
+                checkArgument(reason.isEmpty(), "expected no reason yet");
+            } else {
+                MarketArguments.text("reason", reason);
+            }
+        }
+
+        Suggestion decided(State decision, String why) {
+            return new Suggestion(number, author, text, decision, why);
         }
     }
 }

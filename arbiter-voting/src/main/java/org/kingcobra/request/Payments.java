@@ -12,6 +12,7 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.request.ServiceRequest.RequestTerms;
 
 /**
  * The price of a request, in escrow while the request is open. The ledger's deadline is the request's, so that the money comes

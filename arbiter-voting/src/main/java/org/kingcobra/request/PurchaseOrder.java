@@ -9,6 +9,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.request.MarketCommands.RequestType;
 
 /**
  * The command that publishes a request and pays its price into escrow. Sent again, it only answers with the request.

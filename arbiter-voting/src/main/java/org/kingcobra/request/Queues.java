@@ -16,6 +16,8 @@ import org.kingcobra.request.MarketCommands.CreateQueue;
 import org.kingcobra.request.MarketCommands.DeleteQueue;
 import org.kingcobra.request.MarketCommands.Enqueue;
 import org.kingcobra.request.MarketCommands.EnqueuedItem;
+import org.kingcobra.request.MarketCommands.QueueItem;
+import org.kingcobra.request.MarketEvents.Removal;
 
 /**
  * Work queues (M-REQ-05): first in, first claimed. An item is either ready or leased to one client. It leaves when that

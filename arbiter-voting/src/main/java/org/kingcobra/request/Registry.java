@@ -19,7 +19,10 @@ import org.kingcobra.request.MarketCommands.ListOffers;
 import org.kingcobra.request.MarketCommands.LookUpType;
 import org.kingcobra.request.MarketCommands.OfferPage;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.RequestType;
 import org.kingcobra.request.MarketCommands.WithdrawOffer;
+import org.kingcobra.request.MarketEvents.Removal;
+import org.kingcobra.request.RequestService.MarketCourt;
 
 /** The request types and their offers (M-REQ-03, M-REQ-07). */
 final class Registry {

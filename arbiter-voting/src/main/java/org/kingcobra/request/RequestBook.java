@@ -12,6 +12,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.request.ServiceRequest.Settlement;
 
 /**
  * All requests that are open or remembered. When the book is full, money counts. An open request makes room for one of a

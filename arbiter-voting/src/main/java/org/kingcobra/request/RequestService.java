@@ -12,10 +12,12 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.EscrowRefunded;
-import org.kingcobra.mac.EscrowReleased;
 import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
+import org.kingcobra.mac.LedgerEvents.EscrowReleased;
+import org.kingcobra.request.MarketCommands.RequestType;
+import org.kingcobra.request.MarketEvents.Removal;
 
 /**
  * The market, as a typed service above the ledger. It handles the {@link MarketCommands}, and refuses with a
@@ -124,4 +126,16 @@ public final class RequestService {
      * @param body what was asked for, which the closed request no longer holds
      */
     public record RequestEnded(ServiceRequest request, ByteString body) implements DomainEvent {}
+
+    /**
+     * The market's view of the court, which a typed service implements. The court hears {@link RequestService.RequestEnded},
+     * and must call {@link RequestService#settle} once for each reply of a type with a dispute window.
+     */
+    public interface MarketCourt {
+        /**
+         * The seller's quality of service, from 0 to 1,000,000, or half of it from a decline until the next reply. The router
+         * prefers the highest, divided by the load.
+         */
+        int routingWeight(ClientId seller);
+    }
 }

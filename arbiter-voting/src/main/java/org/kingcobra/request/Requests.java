@@ -18,7 +18,11 @@ import org.kingcobra.request.MarketCommands.LookUpRequest;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketEvents.RequestClosed;
 import org.kingcobra.request.MarketEvents.RequestOpened;
+import org.kingcobra.request.RequestService.MarketCourt;
 import org.kingcobra.request.RequestService.RequestEnded;
+import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.ServiceRequest.RequestTerms;
+import org.kingcobra.request.ServiceRequest.Settlement;
 
 /**
  * Service requests from publication to their one end (M-REQ-07). Money moves in the same command: the price of an open

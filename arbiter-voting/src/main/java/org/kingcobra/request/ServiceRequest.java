@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * One service request: what was agreed, and how it ended. What is paid is what was agreed, or nothing.
@@ -39,5 +40,77 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
 
     ServiceRequest ended(Settlement end) {
         return new ServiceRequest(id, terms, ByteString.EMPTY, end);
+    }
+
+    /** Where a request stands. Each has one end, and its money goes one way with it. */
+    public enum RequestState {
+        /** Published; the price is held in escrow. */
+        OPEN,
+        /** The provider's reply was accepted; the provider has the price, or gets it after the dispute window. */
+        REPLIED,
+        /** Nobody replied in time; the buyer has the price back. */
+        EXPIRED,
+        /** The provider declined it before the deadline; the buyer has the price back. */
+        DECLINED
+    }
+
+    /**
+     * What buyer and provider agreed to: the provider by their registered quote, the buyer by their request.
+     *
+     * @param price the quote, and what is held in escrow
+     * @param deadlineMicros the moment of agreed time from which on no reply is accepted, and the price goes back
+     * @param content SHA-256 of the command that published the request
+     * @param number a later request has a higher one
+     * @param typeTerms those of the type when the request was published
+     */
+    public record RequestTerms(
+            TypeId type,
+            ClientId provider,
+            long price,
+            long publishedAtMicros,
+            long deadlineMicros,
+            Digest content,
+            long number,
+            TypeTerms typeTerms) {
+        public RequestTerms {
+            MarketArguments.price(price);
+            checkArgument(
+                    deadlineMicros > publishedAtMicros,
+                    "expected a deadline after %s, got %s",
+                    publishedAtMicros,
+                    deadlineMicros);
+        }
+    }
+
+    /**
+     * How a request ended, if it has.
+     *
+     * @param priceCharged what the provider was paid: the price agreed after a reply, else 0
+     * @param reply the goods, or the provider's reason for declining in UTF-8
+     */
+    public record Settlement(RequestState state, long priceCharged, long atMicros, ByteString reply) {
+        static final Settlement OPEN = new Settlement(RequestState.OPEN, 0, 0, ByteString.EMPTY);
+
+        public Settlement {
+            MarketArguments.price(priceCharged);
+            MarketArguments.body(reply);
+            checkArgument(
+                    state == RequestState.REPLIED
+                            || (priceCharged == 0 && (reply.isEmpty() || state == RequestState.DECLINED)),
+                    "expected nothing charged and no reply of a request that is %s",
+                    state);
+        }
+
+        static Settlement replied(long priceCharged, long atMicros, ByteString reply) {
+            return new Settlement(RequestState.REPLIED, priceCharged, atMicros, reply);
+        }
+
+        static Settlement declined(long atMicros, String reason) {
+            return new Settlement(RequestState.DECLINED, 0, atMicros, ByteString.copyFromUtf8(reason));
+        }
+
+        static Settlement expired(long atMicros) {
+            return new Settlement(RequestState.EXPIRED, 0, atMicros, ByteString.EMPTY);
+        }
     }
 }

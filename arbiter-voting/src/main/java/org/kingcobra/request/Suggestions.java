@@ -12,6 +12,8 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.request.MarketCommands.DecideSuggestion;
 import org.kingcobra.request.MarketCommands.ListSuggestions;
 import org.kingcobra.request.MarketCommands.MakeSuggestion;
+import org.kingcobra.request.MarketCommands.Suggestion;
+import org.kingcobra.request.MarketEvents.Removal;
 
 /** An inbox for people (M-REQ-09). Any client may make a suggestion, and one key decides. */
 final class Suggestions {

@@ -13,6 +13,7 @@ import org.kingcobra.request.MarketCommands.MessagePage;
 import org.kingcobra.request.MarketCommands.PublishMessage;
 import org.kingcobra.request.MarketCommands.Subscribe;
 import org.kingcobra.request.MarketCommands.Unsubscribe;
+import org.kingcobra.request.MarketEvents.TopicMessage;
 
 /**
  * One participant's access to topics, from {@link MarketClient#topics()}. {@link #subscribe} is recorded by the group and

@@ -15,6 +15,8 @@ import org.kingcobra.request.MarketCommands.MessagePage;
 import org.kingcobra.request.MarketCommands.PublishMessage;
 import org.kingcobra.request.MarketCommands.Subscribe;
 import org.kingcobra.request.MarketCommands.Unsubscribe;
+import org.kingcobra.request.MarketEvents.Removal;
+import org.kingcobra.request.MarketEvents.TopicMessage;
 
 /**
  * Publish and subscribe (M-REQ-04). A topic's messages are numbered in the group's order, so all subscribers see one

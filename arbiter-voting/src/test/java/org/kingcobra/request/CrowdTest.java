@@ -24,6 +24,8 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.request.MarketEvents.Removal;
+import org.kingcobra.request.ServiceRequest.RequestState;
 
 /** Crowds of keys that cost nothing take everything there is, and lock out nobody who has something at stake. */
 @Tag("nightly")

@@ -13,7 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.request.LegacyMessage.LegacyId;
+import org.kingcobra.request.LegacyImport.LegacyMessage;
+import org.kingcobra.request.LegacyImport.LegacyMessage.LegacyId;
 
 class LegacyImportTest {
     private static final String QUEUE_FILE = "shared/data/queue/REQUEST_REPLY.queue.17April2017";

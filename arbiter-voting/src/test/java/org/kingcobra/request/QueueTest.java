@@ -17,6 +17,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.request.MarketCommands.ClaimItem;
 import org.kingcobra.request.MarketCommands.Enqueue;
+import org.kingcobra.request.MarketCommands.QueueItem;
+import org.kingcobra.request.MarketEvents.Removal;
 
 class QueueTest {
     private final MarketBench bench = MarketBench.empty();

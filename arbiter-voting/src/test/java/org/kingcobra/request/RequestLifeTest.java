@@ -33,6 +33,8 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
+import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.ServiceRequest.Settlement;
 
 class RequestLifeTest {
     private final MarketBench bench = MarketBench.withSally();

@@ -30,6 +30,8 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Money;
+import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.ServiceRequest.RequestTerms;
 
 /** Random lives of requests: money and goods change hands together or not at all. */
 class RequestProperties {

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.request.MarketCommands.Suggestion;
 
 class SuggestionTest {
     private final MarketBench bench = MarketBench.empty();

@@ -17,6 +17,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.request.MarketEvents.TopicMessage;
 
 class TopicProperties {
     private static final List<Identity> PUBLISHERS = List.of(BELLA, BORIS, SALLY);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.request.MarketCommands.MessagePage;
+import org.kingcobra.request.MarketEvents.TopicMessage;
 
 class TopicTest {
     private final MarketBench bench = MarketBench.empty();

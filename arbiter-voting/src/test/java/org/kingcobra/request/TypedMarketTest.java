@@ -25,6 +25,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.typed.RequestSchema;
 import org.kingcobra.request.typed.TypedMarket;
 

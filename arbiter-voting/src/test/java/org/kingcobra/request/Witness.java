@@ -10,6 +10,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.request.ServiceRequest.RequestState;
 
 /** A service mounted above the market: hears everything, and refuses one kind of event if told to. */
 final class Witness implements Service {

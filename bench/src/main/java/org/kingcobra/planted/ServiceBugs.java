@@ -112,7 +112,7 @@ final class ServiceBugs {
                         "the reaper takes a place in its list for a serial number",
                         new Edit("org.kingcobra.mac.Reaper", "int coin = retired.get(i);", "int coin = i + 1;"),
                         new Edit(
-                                "org.kingcobra.mac.ledger.Coins",
+                                "org.kingcobra.mac.internal.ledger.Coins",
                                 "isRetired(serial) && !isReaped(serial)",
                                 "!isReaped(serial)")),
                 bug(

@@ -71,7 +71,7 @@ import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.TrailProof;
 import org.kingcobra.request.LegacyImport;
-import org.kingcobra.request.LegacyMessage;
+import org.kingcobra.request.LegacyImport.LegacyMessage;
 import org.kingcobra.request.MessageHeader;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.sim.scenario.Scenario;

@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.AssumptionViolated;
 import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Outcome;
+import org.kingcobra.fusion.FusionResult.Region;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 
 /**

@@ -121,4 +121,30 @@ public sealed interface FusionResult {
 
     /** A point estimate, rounded half-even to the channel's unit, under the name of the estimator that gave it. */
     record Estimate(Estimator estimator, long value) {}
+
+    /** One sensor, by its index from 0, and the class of the evidence against it. */
+    public record Accused(int sensor, SensorFault evidence) {
+        public Accused {
+            if (sensor < 0) {
+                throw new IllegalArgumentException("expected a sensor index from 0, got " + sensor);
+            }
+        }
+    }
+
+    /**
+     * An elementary region: a piece between neighbouring endpoints whose inside is covered by {@code weight} readings, or
+     * an isolated qualifying point ({@code lo == hi}).
+     */
+    public record Region(long lo, long hi, int weight) {
+        public Region {
+            if (lo > hi || weight < 1) {
+                throw new IllegalArgumentException(
+                        "expected lo <= hi and weight >= 1, got [" + lo + ", " + hi + "], weight " + weight);
+            }
+        }
+
+        public boolean isIsolatedPoint() {
+            return lo == hi;
+        }
+    }
 }

@@ -2,6 +2,7 @@ package org.kingcobra.fusion;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.kingcobra.fusion.FusionResult.Region;
 
 /**
  * The elementary regions of one round, in reused arrays.

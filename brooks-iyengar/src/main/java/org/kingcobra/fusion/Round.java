@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.fusion.FusionResult.Accused;
 
 /** The reports of one round, turned into columns. */
 final class Round {

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.fusion.BoxResult.Tightness;
+import org.kingcobra.fusion.BoxFusion.BoxResult;
+import org.kingcobra.fusion.BoxFusion.BoxResult.Tightness;
 
 /** The boxes of FUSION 5, and what is refused. */
 class BoxFusionTest {

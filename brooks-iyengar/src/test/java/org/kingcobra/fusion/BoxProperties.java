@@ -11,6 +11,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.kingcobra.fusion.BoxFusion.BoxResult;
 
 /** Boxes against every whole point of the plane. */
 class BoxProperties {

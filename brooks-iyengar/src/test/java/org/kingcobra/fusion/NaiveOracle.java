@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.kingcobra.fusion.FusionResult.Accused;
+import org.kingcobra.fusion.FusionResult.Region;
 
 /** Fusion by definition: every endpoint, every subset, exact fractions. Shares no code with what it judges. */
 final class NaiveOracle {

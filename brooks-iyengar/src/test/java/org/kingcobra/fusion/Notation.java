@@ -3,6 +3,8 @@ package org.kingcobra.fusion;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import org.kingcobra.fusion.FusionResult.Accused;
+import org.kingcobra.fusion.FusionResult.Region;
 
 /** Reads rounds as they are written on paper: {@code "[2.7,6.7] [0,3.2]"}, in millionths. */
 final class Notation {

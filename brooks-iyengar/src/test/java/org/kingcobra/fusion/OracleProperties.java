@@ -14,6 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.Outcome;
+import org.kingcobra.fusion.FusionResult.Region;
 import org.kingcobra.fusion.Samples.Sample;
 
 /** The fast path against definition: full sweep, subset enumeration, exact fractions. */

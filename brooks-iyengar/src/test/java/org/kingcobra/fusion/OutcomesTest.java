@@ -15,6 +15,7 @@ import static org.kingcobra.fusion.SensorFault.PROTOCOL_VIOLATION;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.AssumptionViolated;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Outcome;

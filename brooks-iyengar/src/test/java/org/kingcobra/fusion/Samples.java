@@ -7,6 +7,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 import org.kingcobra.fusion.FusionResult.Outcome;
+import org.kingcobra.fusion.FusionResult.Region;
 
 /** Generators of rounds: small coordinates, so that endpoints meet often. */
 final class Samples {

@@ -18,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
+import org.kingcobra.fusion.FusionResult.Region;
 
 /** The worked examples of the literature and our own, exactly. Sensors count from 1 in comments. */
 class WorkedExamplesTest {

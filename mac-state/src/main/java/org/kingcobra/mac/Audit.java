@@ -3,7 +3,7 @@ package org.kingcobra.mac;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.kingcobra.mac.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.ledger.HopKind;
 
 /** Recomputes from the coins alone what the ledger keeps beside them, and says where the two differ. */

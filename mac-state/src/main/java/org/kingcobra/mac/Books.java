@@ -5,7 +5,7 @@ import static org.kingcobra.bft.model.Invariants.check;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.mac.ledger.Participants;
+import org.kingcobra.mac.internal.ledger.Participants;
 
 /**
  * Double entry: balances on one side, totals on the other, written by different calls. {@link #balance()} after every command sees

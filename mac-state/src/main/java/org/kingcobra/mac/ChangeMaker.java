@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.mac.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.HopHistory;
+import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.Hop;
-import org.kingcobra.mac.ledger.HopHistory;
-import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**

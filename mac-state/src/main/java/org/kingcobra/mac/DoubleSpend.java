@@ -6,8 +6,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.mac.internal.ledger.Participants;
 import org.kingcobra.mac.ledger.Hop;
-import org.kingcobra.mac.ledger.Participants;
 import org.kingcobra.mac.ledger.RecordProof;
 
 /**

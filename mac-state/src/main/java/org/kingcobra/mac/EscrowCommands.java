@@ -15,7 +15,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.mac.LedgerCommands.CoinAt;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
-import org.kingcobra.mac.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
+import org.kingcobra.mac.LedgerEvents.EscrowReleased;
+import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**

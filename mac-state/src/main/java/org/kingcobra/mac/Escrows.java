@@ -10,7 +10,7 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.mac.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
 /** Open escrows, by name and by deadline. A coin in escrow stays its payer's, locked: it is never in two places. */

@@ -28,7 +28,7 @@ import org.kingcobra.mac.ledger.HopKind;
  *
  * <p>It blocks while it fetches a page. If that throws, nothing is skipped, and the call may be repeated. For one thread.
  */
-public final class HopReader implements Iterator<CoinMove> {
+public final class HopReader implements Iterator<HopReader.CoinMove> {
     /** Hops in one answer. */
     public static final int PAGE_HOPS_MAX = 8_192;
 
@@ -105,4 +105,23 @@ public final class HopReader implements Iterator<CoinMove> {
                     values[serial - 1]));
         }
     }
+
+    /**
+     * One hop with its payer and its value.
+     *
+     * @param hop its number in the ledger, from 1
+     * @param sequence the batch that made it
+     * @param position its place in the coin's trail, 0 for the coin's issue
+     * @param payer the previous holder; the mint for a minted coin, and the payee for change
+     * @param value the coin's denomination
+     */
+    public record CoinMove(
+            long hop,
+            long sequence,
+            CoinId coin,
+            int position,
+            HopKind kind,
+            ClientId payer,
+            ClientId payee,
+            long value) {}
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.mac;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
@@ -278,5 +280,19 @@ public final class Ledger implements Service, StakeRegistry {
     /** Recomputes everything that is kept twice, for tests: takes time in proportion to all coins. */
     public List<String> audit() {
         return new Audit(state, escrows).findings();
+    }
+
+    /**
+     * A coin's newest holders without any proof, for services above the ledger, which believe its state.
+     *
+     * @param hopsClaimed how many there are, {@link Trail#HOPS_MAX} at the most
+     * @param holders newest first, as far as their hops lead from one to the next
+     */
+    public record HopPath(int hopsClaimed, List<ClientId> holders) {
+        public HopPath {
+            holders = List.copyOf(holders);
+            checkArgument(
+                    holders.size() <= hopsClaimed, "expected at most %s holders, got %s", hopsClaimed, holders.size());
+        }
     }
 }

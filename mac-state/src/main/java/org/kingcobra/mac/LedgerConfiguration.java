@@ -7,7 +7,7 @@ import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.mac.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.Coins;
 
 /**
  * What a ledger is founded with; part of its state root, so that replicas founded differently notice at once.

@@ -102,4 +102,16 @@ public final class LedgerQueries {
      * @param value the coin's value at position 0, and 0 at later ones
      */
     public record HopRow(int serial, int position, HopKind kind, long sequence, int receiver, long value) {}
+
+    /** What can be done with a coin. */
+    public enum CoinCondition {
+        /** Its holder can dispose of it. */
+        FREE,
+        /** Promised to a payee, still its payer's. */
+        IN_ESCROW,
+        /** Reference count 0, to be harvested. */
+        RETIRED,
+        /** Gone for good. */
+        REAPED
+    }
 }

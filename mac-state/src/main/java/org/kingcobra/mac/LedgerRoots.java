@@ -3,8 +3,8 @@ package org.kingcobra.mac;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.SpaceRoots;
-import org.kingcobra.mac.ledger.HopHistory;
-import org.kingcobra.mac.ledger.Participants;
+import org.kingcobra.mac.internal.ledger.HopHistory;
+import org.kingcobra.mac.internal.ledger.Participants;
 
 /** The roots that proofs lead to: of all hops, and of all participants by number. Both are collections of the ledger's state. */
 public record LedgerRoots(Digest hops, Digest participants) {

@@ -12,11 +12,11 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.verify.OfflineVerifier;
-import org.kingcobra.mac.ledger.CoinRun;
-import org.kingcobra.mac.ledger.Coins;
-import org.kingcobra.mac.ledger.HopHistory;
+import org.kingcobra.mac.internal.ledger.CoinRun;
+import org.kingcobra.mac.internal.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.HopHistory;
+import org.kingcobra.mac.internal.ledger.Participants;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.ledger.Participants;
 
 /** All that the ledger's rules read and write. */
 final class LedgerState {

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.MacTransaction.Moves;
 
 /**
  * A coin in one's hand. Moving it uses the handle up, as with an object that was moved from: there is no copy, and to touch it

@@ -8,8 +8,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
-import org.kingcobra.mac.ledger.Coins;
-import org.kingcobra.mac.ledger.HopHistory;
+import org.kingcobra.mac.internal.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopKind;
 
 /** New coins, by the mint alone, with consecutive serial numbers: none is ever given twice. */

@@ -8,6 +8,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 
 /**
  * The commands by which a typed service moves its client's money within its own command.

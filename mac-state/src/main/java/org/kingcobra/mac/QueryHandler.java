@@ -11,9 +11,11 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.SpaceRoots;
+import org.kingcobra.mac.Ledger.HopPath;
 import org.kingcobra.mac.LedgerCommands.ProveTrail;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.CoinCondition;
 import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.LedgerQueries.HeldCoin;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
@@ -23,7 +25,7 @@ import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopRow;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
-import org.kingcobra.mac.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.ledger.Hop;
 
 /** Answers the questions about coins, balances and trails. */

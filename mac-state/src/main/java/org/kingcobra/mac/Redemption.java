@@ -7,6 +7,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.ledger.Hop;
 

@@ -8,7 +8,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.mac.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
 /** Handles the payments and holds of {@link Money}. */

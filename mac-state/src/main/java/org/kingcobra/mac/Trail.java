@@ -5,9 +5,9 @@ import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.mac.internal.ledger.Participants;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.ledger.Participants;
 import org.kingcobra.mac.ledger.RecordProof;
 
 /**

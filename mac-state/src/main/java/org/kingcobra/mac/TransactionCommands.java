@@ -19,7 +19,7 @@ import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.JointTransaction.Payment;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerQueries.OutcomeOf;
-import org.kingcobra.mac.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**

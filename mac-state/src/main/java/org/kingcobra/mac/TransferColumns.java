@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.ledger.KeyNumbers;
+import org.kingcobra.mac.internal.ledger.KeyNumbers;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 

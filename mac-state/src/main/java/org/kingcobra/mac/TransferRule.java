@@ -1,7 +1,7 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.mac.ledger.CoinRun;
-import org.kingcobra.mac.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.CoinRun;
+import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.ledger.Hop;
 
 /** Whether a participant may give a coin away, as they signed it: coin, hop and receiver. Changes nothing. */

@@ -24,6 +24,7 @@ import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.MacTransaction.Moves;
 
 /** What one holder can ask of all replicas: so much lasting memory for each of her coins, and so much work in each batch. */
 class BudgetTest {

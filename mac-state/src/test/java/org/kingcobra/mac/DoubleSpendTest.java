@@ -23,7 +23,9 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 
 /**
  * I11: who promises a coin by a slip and gives it to somebody else is convicted by the receiver of the slip, and the evidence verifies

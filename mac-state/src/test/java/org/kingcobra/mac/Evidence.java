@@ -10,6 +10,7 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Redeemed;
 
 /** What an outsider needs to judge evidence: the group's id and arithmetic. */
 final class Evidence {

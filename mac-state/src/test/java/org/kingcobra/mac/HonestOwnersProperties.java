@@ -31,6 +31,8 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
+import org.kingcobra.mac.MacTransaction.Moves;
 
 /**
  * An owner pays with two devices that know nothing of each other and that crash at any step: before and after a payment is written down,

@@ -17,6 +17,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.HopReader.CoinMove;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.ledger.HopKind;

@@ -18,6 +18,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.MacTransaction.Moves;
 
 class MacClientTest {
     private final Cast cast = Cast.withThreeCoins();

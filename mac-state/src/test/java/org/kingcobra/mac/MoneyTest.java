@@ -26,6 +26,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 import org.kingcobra.mac.ledger.HopKind;
 
 /** A typed service moves its client's coins. Alice holds coins 1 and 2 of 10, and Bob coin 3 of 100. */

@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.mac.Ledger.HopPath;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Trail.Step;
 

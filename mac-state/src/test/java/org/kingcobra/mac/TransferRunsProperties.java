@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
-import org.kingcobra.mac.ledger.CoinRun;
+import org.kingcobra.mac.internal.ledger.CoinRun;
 import org.kingcobra.mac.wire.LedgerCommand;
 
 class TransferRunsProperties {

@@ -36,6 +36,7 @@ import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.MacClient.Outcome;
 import org.kingcobra.mac.MacClient.Settled;
+import org.kingcobra.mac.MacTransaction.Moves;
 
 class WalletTest {
     /** A disk that works. */

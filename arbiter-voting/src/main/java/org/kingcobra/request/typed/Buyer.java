@@ -26,9 +26,9 @@ import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.MessageIds;
 import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceOffer;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.internal.Poller;
 
 /** Chooses an offer and coins, places an order, and waits for its end. */

@@ -14,7 +14,9 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
-import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
@@ -29,8 +31,6 @@ import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.Reading;
-import org.kingcobra.fusion.service.ReadingLimits;
-import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.fusion.service.SignedReading;
 
 /** The fusion service's rows: Eve owns as many channels as one may, with as many sensors as there may be. */

@@ -8,8 +8,11 @@ import static org.kingcobra.fusion.service.FusionLimits.UNIT_LENGTH_MAX;
 
 import com.google.common.base.CharMatcher;
 import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
+import org.kingcobra.fusion.Interval;
 
 /**
  * The owner's decisions about a channel. Each constructor throws an {@link IllegalArgumentException} that names the first
@@ -86,5 +89,91 @@ public record ChannelRules(
 
     public FusionParameters parameters() {
         return new FusionParameters(sensors.size(), tau);
+    }
+
+    /**
+     * What closes a round beside its channel's owner, who always may.
+     *
+     * @param whenComplete as soon as every sensor has reported
+     * @param deadlineMicros this much agreed time after the (tau + 1)-th sensor reported, so that faulty sensors alone can let no round
+     *     expire; earlier rounds that are still open close with it; 0 for no deadline
+     */
+    public record CloseRule(boolean whenComplete, long deadlineMicros) {
+        public static final CloseRule BY_OWNER = new CloseRule(false, 0);
+        public static final CloseRule WHEN_COMPLETE = new CloseRule(true, 0);
+
+        public CloseRule {
+            checkArgument(
+                    deadlineMicros >= 0 && deadlineMicros <= FusionLimits.DEADLINE_MICROS_MAX,
+                    "expected a deadline from 0 to 7 days, got %s us",
+                    deadlineMicros);
+        }
+
+        public static CloseRule completeOrAfter(long deadlineMicros) {
+            return new CloseRule(true, deadlineMicros);
+        }
+
+        boolean hasDeadline() {
+            return deadlineMicros > 0;
+        }
+    }
+
+    /**
+     * Which intervals a sensor of the channel may sign, in whole units of the channel. The largest width keeps out free riders,
+     * whose intervals are too wide ever to be wrong (FUSION 11.2).
+     */
+    public record ReadingLimits(long validMin, long validMax, long minWidth, long maxWidth) {
+        /** How a reading breaks the limits, in the order in which it is tested. */
+        public enum Violation {
+            LOWER_END_ABOVE_UPPER_END,
+            OUT_OF_RANGE,
+            TOO_WIDE,
+            TOO_NARROW
+        }
+
+        /** Everything that can be fused at all. */
+        public static final ReadingLimits ANY =
+                new ReadingLimits(-Interval.LIMIT, Interval.LIMIT, 0, 2 * Interval.LIMIT);
+
+        public ReadingLimits {
+            checkArgument(
+                    validMin >= -Interval.LIMIT
+                            && validMax <= Interval.LIMIT
+                            && validMin <= validMax
+                            && minWidth >= 0
+                            && minWidth <= maxWidth
+                            && minWidth <= validMax - validMin,
+                    "expected limits that some reading can keep, got values from %s to %s and widths from %s to %s",
+                    validMin,
+                    validMax,
+                    minWidth,
+                    maxWidth);
+        }
+
+        public Optional<Violation> violation(long lo, long hi) {
+            if (lo > hi) {
+                return Optional.of(Violation.LOWER_END_ABOVE_UPPER_END);
+            }
+            if (lo < validMin || hi > validMax) {
+                return Optional.of(Violation.OUT_OF_RANGE);
+            }
+            long width = hi - lo;
+            if (width > maxWidth) {
+                return Optional.of(Violation.TOO_WIDE);
+            }
+            return width < minWidth ? Optional.of(Violation.TOO_NARROW) : Optional.empty();
+        }
+    }
+
+    /**
+     * A sensor of a channel.
+     *
+     * @param id the key that signs its readings
+     * @param name for people: 1 to 64 characters of {@code A-Z a-z 0-9 _ . : -}, as the name of a channel
+     */
+    public record Sensor(ClientId id, String name) {
+        public Sensor {
+            LegalNames.check(name);
+        }
     }
 }

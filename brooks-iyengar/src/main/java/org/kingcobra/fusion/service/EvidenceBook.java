@@ -7,6 +7,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
+import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
 /**
  * What is known about each sensor of each channel: its {@link SensorRecord}, and the newest evidence of each kind against it. Some 300

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
 
 /**
  * A channel in one epoch. Sensors sign its {@link #digest()} with their readings, so a reading is judged by the rules that it was signed

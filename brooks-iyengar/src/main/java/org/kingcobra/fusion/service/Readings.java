@@ -14,6 +14,7 @@ import org.kingcobra.fusion.service.FusionState.KeptReading;
 import org.kingcobra.fusion.service.FusionState.ReadingKey;
 import org.kingcobra.fusion.service.FusionState.RoundKey;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
+import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /**

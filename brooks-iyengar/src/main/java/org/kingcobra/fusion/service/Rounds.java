@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionState.KeptReading;
 import org.kingcobra.fusion.service.FusionState.OpenRound;

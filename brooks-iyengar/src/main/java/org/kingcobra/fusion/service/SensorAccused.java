@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
 /**
  * The fusion service accuses a sensor: once for each proof that a receiver shows, and once when an alarm begins. An alarm that makes

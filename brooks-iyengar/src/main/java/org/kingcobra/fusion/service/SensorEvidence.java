@@ -1,10 +1,29 @@
 package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
+import org.kingcobra.bft.EvidenceClass;
 
 /**
  * One piece of evidence against a sensor.
  *
  * @param bytes an encoded {@link EquivocationProof} or {@link ContractEvidence}, as the kind says
  */
-public record SensorEvidence(AccusationKind kind, long round, ByteString bytes) {}
+public record SensorEvidence(AccusationKind kind, long round, ByteString bytes) {
+    /** What a sensor is accused of, and how far the evidence carries (FUSION 7). Nothing else is held against a sensor. */
+    public enum AccusationKind {
+        /** The sensor signed one reading to a receiver and sent the order another: {@link EquivocationProof}. */
+        EQUIVOCATION(EvidenceClass.PROOF),
+        /** An alarm: readings miss the others more often than chance explains ({@link ContractScore}, {@link ContractEvidence}). */
+        BROKEN_CONTRACT(EvidenceClass.STATISTICAL);
+
+        private final EvidenceClass evidenceClass;
+
+        AccusationKind(EvidenceClass evidenceClass) {
+            this.evidenceClass = evidenceClass;
+        }
+
+        public EvidenceClass evidenceClass() {
+            return evidenceClass;
+        }
+    }
+}

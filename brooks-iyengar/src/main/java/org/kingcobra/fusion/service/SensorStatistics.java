@@ -16,6 +16,7 @@ import org.kingcobra.fusion.FusionScratch;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ClosedRound.Watch;
 import org.kingcobra.fusion.service.FusionState.KeptReading;
+import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /**

@@ -21,10 +21,12 @@ import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.SensorFile;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
 /** What is held against a sensor over time, and what is not. */
 class EvidenceTest {

@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /**

@@ -23,6 +23,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 

@@ -35,6 +35,7 @@ import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;

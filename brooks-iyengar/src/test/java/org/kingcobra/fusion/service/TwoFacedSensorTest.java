@@ -22,6 +22,7 @@ import org.kingcobra.fusion.Fraction;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.SensorReport;
+import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
 /** The five processors (MISSION 3.9): S5 tells each receiver what suits it. Readings in tenths, FUSION 6. */
 class TwoFacedSensorTest {

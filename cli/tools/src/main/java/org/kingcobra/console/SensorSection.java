@@ -15,10 +15,10 @@ import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.ContractScore;
 import org.kingcobra.fusion.service.FusionConfig;
-import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.fusion.service.SensorRecord;
 
 /** The sensor channels: the agreed value, its last rounds, and each sensor's score. */

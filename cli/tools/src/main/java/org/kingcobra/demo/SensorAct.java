@@ -8,11 +8,11 @@ import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules;
-import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.Reading;
-import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.fusion.service.SignedReading;
 
 /** The sensors measure one quantity in the first rounds, in a channel of the authority. */

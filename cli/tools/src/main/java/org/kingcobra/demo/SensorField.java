@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Unit;
-import org.kingcobra.fusion.service.ReadingLimits;
 import org.kingcobra.sim.random.RandomStream;
 
 /**

@@ -25,7 +25,7 @@ public enum HopKind {
     }
 
     /** In the records, for ever; also the place among all kinds. */
-    int code() {
+    public int code() {
         return code;
     }
 

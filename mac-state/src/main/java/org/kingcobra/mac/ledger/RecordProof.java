@@ -1,13 +1,14 @@
 package org.kingcobra.mac.ledger;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.mac.ledger.RecordLog.BLOCK_RECORDS;
+import static org.kingcobra.mac.internal.format.PackedBlock.BLOCK_RECORDS;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.MerkleHashing;
+import org.kingcobra.mac.internal.format.PackedBlock;
 
 /**
  * That a log of {@code count} records with a certain root holds a certain record at {@code index}. Checked by arithmetic alone,
@@ -21,9 +22,6 @@ import org.kingcobra.bft.state.MerkleHashing;
 public record RecordProof(
         long index, long count, ByteString block, List<Digest> path, List<Digest> peaks, Digest tail) {
     private static final int FIELDS_MAX = 16;
-
-    /** Tells a root from a leaf (0) and an inner node (1). */
-    private static final byte[] ROOT = {2};
 
     public RecordProof {
         path = List.copyOf(path);
@@ -41,13 +39,6 @@ public record RecordProof(
         return index / BLOCK_RECORDS < count / BLOCK_RECORDS ? BLOCK_RECORDS : (int) (count % BLOCK_RECORDS);
     }
 
-    /** Covers the record count, so that logs of different length never have one root. */
-    static Digest root(long count, List<Digest> peaks, Digest tail) {
-        Digest.Hasher hasher = Digest.hasher().add(ROOT).add(count);
-        peaks.forEach(hasher::add);
-        return hasher.add(tail).digest();
-    }
-
     /** The record's bytes: to be believed only if they {@link #leadsTo lead to} the root in question. */
     public ByteString record() {
         int bytes = block.size() / records(index, count);
@@ -61,7 +52,7 @@ public record RecordProof(
         boolean inBlock = records(index, count) == BLOCK_RECORDS
                 ? leadsToPeak(leaf, hashing)
                 : path.isEmpty() && tail.equals(leaf);
-        return inBlock && root(count, peaks, tail).equals(root);
+        return inBlock && PackedBlock.root(count, peaks, tail).equals(root);
     }
 
     private Digest leaf(MerkleHashing hashing) {

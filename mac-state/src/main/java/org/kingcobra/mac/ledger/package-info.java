@@ -1,7 +1,6 @@
 /**
- * What a ledger is made of, in arrays: coins by serial number, participants by number, and append-only logs with a proof of each
- * record. Knows no rule of money. Imports {@code org.kingcobra.bft} and {@code org.kingcobra.bft.state} only. Open
- * {@link org.kingcobra.mac.ledger.RecordLog} first.
+ * The records of a ledger's history as a verifier sees them: a hop, its kind, and the Merkle proof of a record.
+ * Trails and the evidence of a double spend consist of these.
  */
 @NullMarked
 package org.kingcobra.mac.ledger;

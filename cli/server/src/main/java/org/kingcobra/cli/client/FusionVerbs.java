@@ -22,7 +22,9 @@ import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules;
-import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
@@ -31,8 +33,6 @@ import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
-import org.kingcobra.fusion.service.ReadingLimits;
-import org.kingcobra.fusion.service.Sensor;
 
 /** The {@link Interpreter}'s verbs for sensors. */
 record FusionVerbs(FusionClient fusion, AddressBook names) {

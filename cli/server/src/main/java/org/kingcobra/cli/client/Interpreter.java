@@ -52,9 +52,9 @@ import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceOffer;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
 

@@ -3,7 +3,7 @@ package org.kingcobra.cli.flow;
 import java.util.Optional;
 import java.util.function.Function;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinMove;
+import org.kingcobra.mac.HopReader.CoinMove;
 
 /**
  * One row of any input: a hop, a payment, or the sum of several payments.

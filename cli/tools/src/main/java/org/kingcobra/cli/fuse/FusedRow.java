@@ -2,8 +2,8 @@ package org.kingcobra.cli.fuse;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.fusion.Accused;
 import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Fused;
 
 /**

@@ -25,7 +25,9 @@ import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.SensorReport;
 import org.kingcobra.fusion.service.ChannelRules;
-import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
@@ -33,8 +35,6 @@ import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
-import org.kingcobra.fusion.service.ReadingLimits;
-import org.kingcobra.fusion.service.Sensor;
 
 /**
  * Fuses a file's rounds through the replicated service on a group of four: every sensor is an identity of its own that signs its

@@ -12,7 +12,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
 import org.kingcobra.request.LegacyImport;
-import org.kingcobra.request.LegacyMessage;
+import org.kingcobra.request.LegacyImport.LegacyMessage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

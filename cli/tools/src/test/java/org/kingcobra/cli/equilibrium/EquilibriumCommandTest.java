@@ -26,8 +26,8 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.SourceFile;
-import org.kingcobra.mac.economy.price.Equilibrium;
 import org.kingcobra.mac.economy.price.FisherMarket;
+import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium;
 import org.kingcobra.mac.economy.price.PriceAdjustment;
 import org.kingcobra.mac.economy.price.PriceSeries;
 

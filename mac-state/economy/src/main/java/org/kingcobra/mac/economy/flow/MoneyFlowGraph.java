@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jgrapht.Graph;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinMove;
+import org.kingcobra.mac.HopReader.CoinMove;
 
 /**
  * Who paid whom: an immutable directed graph with one edge for all payments from one party to another. Amounts are

@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.mac.economy.price.Arithmetic.Input;
-import org.kingcobra.mac.economy.price.Equilibrium.Purchase;
+import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium;
+import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Purchase;
 import org.kingcobra.mac.economy.price.FisherMarket.Want;
 import org.kingcobra.mac.economy.price.SpendingForest.Edge;
 

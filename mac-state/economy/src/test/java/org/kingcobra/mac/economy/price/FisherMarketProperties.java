@@ -19,8 +19,9 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.model.Rational;
-import org.kingcobra.mac.economy.price.Equilibrium.Purchase;
-import org.kingcobra.mac.economy.price.Equilibrium.Residuals;
+import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium;
+import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Purchase;
+import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Residuals;
 
 class FisherMarketProperties {
 

@@ -1,4 +1,4 @@
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.ledger;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
@@ -14,6 +14,7 @@ import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.mac.ledger.RecordProof;
 
 /** Who takes part, under a dense number from 1, given on first need and never again; and what each can spend. */
 public final class Participants {

@@ -1,12 +1,23 @@
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.ledger;
 
-import static com.google.common.base.Preconditions.checkArgument;
+import static org.kingcobra.mac.internal.format.HopFields.COMMAND;
+import static org.kingcobra.mac.internal.format.HopFields.ELEMENT;
+import static org.kingcobra.mac.internal.format.HopFields.FIELDS;
+import static org.kingcobra.mac.internal.format.HopFields.KIND_AND_POSITION;
+import static org.kingcobra.mac.internal.format.HopFields.KIND_SHIFT;
+import static org.kingcobra.mac.internal.format.HopFields.PREVIOUS;
+import static org.kingcobra.mac.internal.format.HopFields.RECEIVER;
+import static org.kingcobra.mac.internal.format.HopFields.SEQUENCE;
+import static org.kingcobra.mac.internal.format.HopFields.SERIAL;
+import static org.kingcobra.mac.internal.format.HopFields.join;
 
 import java.util.List;
-import java.util.function.IntUnaryOperator;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.mac.ledger.Hop;
+import org.kingcobra.mac.ledger.HopKind;
+import org.kingcobra.mac.ledger.RecordProof;
 
 /**
  * Every step that any coin ever took, in order; a coin's trail is the chain of its hops. Hop numbers count from 1.
@@ -19,18 +30,6 @@ public final class HopHistory {
     /** Name of the collection whose root proofs of hops lead to. */
     public static final String COLLECTION = "hops";
 
-    static final int FIELDS = 9;
-
-    // the fields of a record; a sequence and a hop number take two
-    private static final int SERIAL = 0;
-    private static final int RECEIVER = 1;
-    private static final int SEQUENCE = 2;
-    private static final int COMMAND = 4;
-    private static final int ELEMENT = 5;
-    private static final int PREVIOUS = 6;
-    private static final int KIND_AND_POSITION = 8;
-
-    private static final int KIND_SHIFT = 24;
     private static final List<HopKind> KINDS = List.of(HopKind.values());
 
     /** To read and verify one block of an archive file. */
@@ -94,25 +93,6 @@ public final class HopHistory {
         return (int) (number >>> Integer.SIZE);
     }
 
-    private static long join(int high, int low) {
-        return (long) high << Integer.SIZE | Integer.toUnsignedLong(low);
-    }
-
-    static Hop decode(long number, IntUnaryOperator field) {
-        int kind = field.applyAsInt(KIND_AND_POSITION) >>> KIND_SHIFT;
-        checkArgument(kind < KINDS.size(), "expected a kind of hop, got %s", kind);
-        return new Hop(
-                number,
-                Integer.toUnsignedLong(field.applyAsInt(SERIAL)),
-                field.applyAsInt(KIND_AND_POSITION) & Hop.POSITION_MAX,
-                KINDS.get(kind),
-                field.applyAsInt(RECEIVER),
-                join(field.applyAsInt(SEQUENCE), field.applyAsInt(SEQUENCE + 1)),
-                field.applyAsInt(COMMAND),
-                field.applyAsInt(ELEMENT),
-                join(field.applyAsInt(PREVIOUS), field.applyAsInt(PREVIOUS + 1)));
-    }
-
     /**
      * The work that the archive adds to reading a hop, in steps; 0 for a recent hop. It is equal on all replicas, with or
      * without files. Hops that are read in order share it, 32 at a time.
@@ -122,7 +102,7 @@ public final class HopHistory {
     }
 
     public Hop hop(long number) {
-        return decode(number, field -> log.field(number - 1, field));
+        return Hop.of(number, field -> log.field(number - 1, field));
     }
 
     public int receiver(long number) {

@@ -1,4 +1,4 @@
 @NullMarked
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.ledger;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -20,6 +20,8 @@ import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
+import org.kingcobra.mac.internal.format.PackedBlock;
+import org.kingcobra.mac.ledger.RecordProof;
 
 class RecordLogProperties {
     @Property(tries = 200)
@@ -29,8 +31,8 @@ class RecordLogProperties {
         RecordProof proof = log.proof(index);
         assertTrue(proof.leadsTo(log.root()));
         assertEquals(index, proof.record().asReadOnlyByteBuffer().getInt());
-        int other = Math.floorMod(index + RecordLog.BLOCK_RECORDS, size);
-        boolean sameBlock = other / RecordLog.BLOCK_RECORDS == index / RecordLog.BLOCK_RECORDS;
+        int other = Math.floorMod(index + PackedBlock.BLOCK_RECORDS, size);
+        boolean sameBlock = other / PackedBlock.BLOCK_RECORDS == index / PackedBlock.BLOCK_RECORDS;
         // an index in another block does not fit the block that the proof carries
         assertTrue(sameBlock || !leadsToAs(other, proof, log.root()));
     }

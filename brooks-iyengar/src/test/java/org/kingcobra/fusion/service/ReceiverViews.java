@@ -15,18 +15,18 @@ import org.kingcobra.fusion.SensorReport;
  * What receivers make of a round when each fuses what it was told itself, without an order: a two-faced sensor tells each of
  * them something else, and they disagree (MISSION 3.9). Shows what {@link FusionService} is for; not part of it.
  */
-public final class ReceiverViews {
+final class ReceiverViews {
     private final FusionParameters parameters;
     private final Estimator estimator;
     private final List<List<SensorReport>> views = new ArrayList<>();
 
-    public ReceiverViews(FusionParameters parameters, Estimator estimator) {
+    ReceiverViews(FusionParameters parameters, Estimator estimator) {
         this.parameters = parameters;
         this.estimator = estimator;
     }
 
     /** Adds a receiver, by what each sensor told it. */
-    public ReceiverViews add(List<SensorReport> told) {
+    ReceiverViews add(List<SensorReport> told) {
         checkArgument(
                 told.size() == parameters.sensors(),
                 "expected what each of %s sensors told, got %s",
@@ -37,14 +37,14 @@ public final class ReceiverViews {
     }
 
     /** Each receiver's estimate, exactly; receivers whose round does not fuse have none. */
-    public List<Fraction> estimates() {
+    List<Fraction> estimates() {
         return views.stream()
                 .flatMap(view -> BrooksIyengar.exactEstimate(parameters, view, estimator).stream())
                 .toList();
     }
 
     /** The distance between the lowest and the highest estimate. */
-    public Fraction disagreement() {
+    Fraction disagreement() {
         List<Fraction> estimates = estimates();
         checkArgument(!estimates.isEmpty(), "expected a receiver whose round fuses");
         return Collections.max(estimates).minus(Collections.min(estimates));

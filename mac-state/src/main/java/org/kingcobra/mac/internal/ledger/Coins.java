@@ -1,4 +1,4 @@
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.ledger;
 
 import static org.kingcobra.bft.model.Invariants.check;
 

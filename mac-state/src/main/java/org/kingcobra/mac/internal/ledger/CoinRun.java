@@ -1,4 +1,4 @@
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.ledger;
 
 import com.google.common.primitives.Ints;
 import java.util.Arrays;

@@ -1,6 +1,7 @@
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.ledger;
 
 import static org.kingcobra.bft.model.Invariants.check;
+import static org.kingcobra.mac.internal.format.PackedBlock.BLOCK_RECORDS;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -17,14 +18,14 @@ import org.kingcobra.bft.state.MerkleHashing;
 import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
+import org.kingcobra.mac.internal.format.PackedBlock;
+import org.kingcobra.mac.ledger.RecordProof;
 
 /**
  * Records of a few 32-bit fields, only ever appended, each with a proof that it is there. Full blocks of records are
  * packed, and are the leaves of a {@link MerkleLog}.
  */
 final class RecordLog implements ReplicatedCollection, Journal.Undoable {
-    /** Records a leaf: a proof carries about 1 KiB of neighbours. */
-    static final int BLOCK_RECORDS = 32;
 
     private final Journal journal;
     private final MerkleLog blocks;
@@ -177,7 +178,7 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
     /** The root that proofs lead to. */
     @Override
     public Optional<Digest> ownRoot() {
-        return Optional.of(RecordProof.root(size(), blocks.peaks(), tailLeaf()));
+        return Optional.of(PackedBlock.root(size(), blocks.peaks(), tailLeaf()));
     }
 
     RecordProof proof(long index) {

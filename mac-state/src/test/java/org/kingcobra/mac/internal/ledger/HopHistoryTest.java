@@ -1,4 +1,4 @@
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +14,9 @@ import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.mac.ledger.Hop;
+import org.kingcobra.mac.ledger.HopKind;
+import org.kingcobra.mac.ledger.RecordProof;
 
 class HopHistoryTest {
     /** Starts from a state with 2^24 archived tiles, whose files are never read. */

@@ -1,8 +1,10 @@
-package org.kingcobra.mac.ledger;
+package org.kingcobra.mac.internal.format;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.List;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The form in which a block of records is kept and hashed. Neighbouring hops share most of their bytes, which are stored
@@ -17,7 +19,13 @@ import java.nio.ByteOrder;
  *
  * <p>Numbers are little-endian, and widths are as small as possible, so equal records have equal bytes.
  */
-final class PackedBlock {
+public final class PackedBlock {
+    /** Records in a full block, which is one Merkle leaf. So a proof carries about 1 KiB of neighbouring records. */
+    public static final int BLOCK_RECORDS = 32;
+
+    /** Distinguishes a root from a leaf (0) and an inner node (1). */
+    private static final byte[] ROOT = {2};
+
     private static final int COUNTING = 8;
     private static final int WIDTH_MASK = 7;
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -25,8 +33,8 @@ final class PackedBlock {
     private PackedBlock() {}
 
     /** The room that {@link #pack} needs. */
-    static int bytesMax(int fields) {
-        return 1 + fields * (1 + RecordLog.BLOCK_RECORDS * Integer.BYTES);
+    public static int bytesMax(int fields) {
+        return 1 + fields * (1 + BLOCK_RECORDS * Integer.BYTES);
     }
 
     /**
@@ -34,7 +42,7 @@ final class PackedBlock {
      *
      * @param columns one with a single element has that value in all records
      */
-    static int pack(int[][] columns, int from, int records, byte[] to) {
+    public static int pack(int[][] columns, int from, int records, byte[] to) {
         to[0] = (byte) records;
         int at = 1;
         for (int[] column : columns) {
@@ -98,8 +106,8 @@ final class PackedBlock {
     }
 
     /** Reads a block into columns and returns its records. Any bytes give some records; packing them tells if they were a block. */
-    static int unpack(byte[] block, int[][] columns) {
-        int records = Math.max(1, Math.min(RecordLog.BLOCK_RECORDS, number(block, 0, 1)));
+    public static int unpack(byte[] block, int[][] columns) {
+        int records = Math.max(1, Math.min(BLOCK_RECORDS, number(block, 0, 1)));
         for (int i = 0; i < records; i++) {
             read(block, i, columns, i);
         }
@@ -107,7 +115,7 @@ final class PackedBlock {
     }
 
     /** Reads one record of a block into a row of columns. */
-    static void read(byte[] block, int index, int[][] columns, int row) {
+    public static void read(byte[] block, int index, int[][] columns, int row) {
         int further = Math.max(0, number(block, 0, 1) - 1);
         int at = 1;
         for (int[] column : columns) {
@@ -128,5 +136,12 @@ final class PackedBlock {
             number = number << Byte.SIZE | Byte.toUnsignedInt(block[at]);
         }
         return number;
+    }
+
+    /** Covers the record count, so that logs of different length never have one root. */
+    public static Digest root(long count, List<Digest> peaks, Digest tail) {
+        Digest.Hasher hasher = Digest.hasher().add(ROOT).add(count);
+        peaks.forEach(hasher::add);
+        return hasher.add(tail).digest();
     }
 }
