@@ -63,20 +63,20 @@ public final class CourtLimits {
 
     private CourtLimits() {}
 
-    static void checkName(String what, String name) {
+    static void checkName(String label, String name) {
         checkArgument(
                 !name.isBlank() && name.length() <= NAME_CHARACTERS,
                 "expected %s of 1 to %s characters, got %s",
-                what,
+                label,
                 NAME_CHARACTERS,
                 name.length());
     }
 
-    static void checkText(String what, String text) {
+    static void checkText(String label, String text) {
         checkArgument(
                 !text.isBlank() && text.length() <= TEXT_CHARACTERS,
                 "expected %s of 1 to %s characters, got %s",
-                what,
+                label,
                 TEXT_CHARACTERS,
                 text.length());
     }

@@ -97,7 +97,7 @@ final class DisputeWindows {
             return;
         }
         call.require(
-                hasRoom(request.provider(), call),
+                hasCapacity(request.provider(), call),
                 MarketStatus.PROVIDER_BUSY,
                 "too many trades are within their dispute windows: accept goods, or order again later");
         typeNames.put(
@@ -118,11 +118,11 @@ final class DisputeWindows {
      * A full court refuses the order. It must not end a window early, because a seller could then fill the court with its
      * own trades, and be paid for anything. Such a flood still leaves each other seller its share.
      */
-    private boolean hasRoom(ClientId seller, Invocation call) {
+    private boolean hasCapacity(ClientId seller, Invocation call) {
         int trades =
                 scores.unobserved(seller) + call.service(RequestService.class).openRequests(seller);
         return trades <= CourtLimits.TRADES_OF_EACH_SELLER
-                || (scores.hasRoom(seller) && windows.size() + openCases.getAsInt() < tradesMax);
+                || (scores.hasCapacity(seller) && windows.size() + openCases.getAsInt() < tradesMax);
     }
 
     /** A reply passes each earlier request once, and a seller has at most 1,024 open ones. */
@@ -131,8 +131,8 @@ final class DisputeWindows {
                 .before(QueuePlace.of(replied))
                 .keys()
                 .toList();
-        for (QueuePlace place : earlier) {
-            Pair pair = new Pair(place.seller, unpassed.remove(place).orElseThrow());
+        for (QueuePlace queued : earlier) {
+            Pair pair = new Pair(queued.seller, unpassed.remove(queued).orElseThrow());
             Watch watch = watches.get(pair).orElseThrow();
             if (call.nowMicros() < watch.halfTimeMicros) {
                 watches.put(pair, new Watch(watch.requestNumber, watch.halfTimeMicros, /* isOvertaken= */ true));

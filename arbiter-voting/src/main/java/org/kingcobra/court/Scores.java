@@ -89,7 +89,7 @@ final class Scores {
     }
 
     /** Whether another trade of this key may queue. The requests that are open may still exceed the limits. */
-    boolean hasRoom(ClientId key) {
+    boolean hasCapacity(ClientId key) {
         return queued.size() < CourtLimits.UNOBSERVED && unobserved(key) < CourtLimits.UNOBSERVED_PER_SELLER;
     }
 

@@ -11,11 +11,11 @@ final class MarketArguments {
 
     private MarketArguments() {}
 
-    static void name(String what, String name) {
+    static void name(String label, String name) {
         checkArgument(
                 NAME.matcher(name).matches(),
                 "expected a %s name of 1 to %s letters, digits, '.', '_' or '-'",
-                what,
+                label,
                 MarketLimits.NAME_CHARACTERS);
     }
 
@@ -31,16 +31,16 @@ final class MarketArguments {
         within("lease in microseconds", micros, 1, MarketLimits.LEASE_MICROS_MAX);
     }
 
-    static void count(String what, int count, int most) {
-        within("count of " + what, count, 1, most);
+    static void count(String label, int count, int most) {
+        within("count of " + label, count, 1, most);
     }
 
-    static void number(String what, long number) {
-        within(what + " number", number, 1, Long.MAX_VALUE);
+    static void number(String label, long number) {
+        within(label + " number", number, 1, Long.MAX_VALUE);
     }
 
-    private static void within(String what, long value, long least, long most) {
-        checkArgument(value >= least && value <= most, "expected a %s of %s to %s, got %s", what, least, most, value);
+    private static void within(String label, long value, long least, long most) {
+        checkArgument(value >= least && value <= most, "expected a %s of %s to %s, got %s", label, least, most, value);
     }
 
     static void body(ByteString body) {
@@ -51,11 +51,11 @@ final class MarketArguments {
                 body.size());
     }
 
-    static void text(String what, String text) {
+    static void text(String label, String text) {
         checkArgument(
                 !text.isBlank() && text.length() <= MarketLimits.SUGGESTION_CHARACTERS,
                 "expected a %s of 1 to %s characters, got %s",
-                what,
+                label,
                 MarketLimits.SUGGESTION_CHARACTERS,
                 text.length());
     }

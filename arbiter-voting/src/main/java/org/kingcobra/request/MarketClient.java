@@ -37,11 +37,11 @@ import org.kingcobra.request.MarketEvents.RequestOpened;
  */
 public final class MarketClient {
     private final Client client;
-    private final Wallet purse;
+    private final Wallet wallet;
 
     public MarketClient(Client client) {
         this.client = client;
-        purse = Wallet.of(client);
+        wallet = Wallet.of(client);
     }
 
     public ClientId id() {
@@ -99,7 +99,7 @@ public final class MarketClient {
      * @throws ClientException if nothing was sent and nothing will be: the coins are free
      */
     public CompletableFuture<Answer<ServiceRequest>> request(PurchaseOrder order) {
-        return purse.send(client, order.coins(), order);
+        return wallet.send(client, order.coins(), order);
     }
 
     /** The outcome of an order that was sent again. */
@@ -109,8 +109,8 @@ public final class MarketClient {
      * Sends the unanswered orders again, and those that were answered just before a crash. The market takes each once.
      * A program that restarts calls this before it orders anything.
      */
-    public CompletableFuture<List<Settled>> settle() {
-        return purse.settle(client, PurchaseOrder.class, Settled::new);
+    public CompletableFuture<Answer<List<Settled>>> settle() {
+        return wallet.settle(client, PurchaseOrder.class, Settled::new).thenApply(Answer::done);
     }
 
     public CompletableFuture<Answer<ServiceRequest>> reply(RequestId request, long charge, ByteString goods) {

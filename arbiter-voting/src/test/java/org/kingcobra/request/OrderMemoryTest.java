@@ -56,10 +56,10 @@ class OrderMemoryTest {
         UnreliableClient restarted = program();
         assertEquals(7, new MacClient(restarted).coins().join().orThrow().size());
         MarketClient.Settled settled =
-                new MarketClient(restarted).settle().join().get(0);
+                new MarketClient(restarted).settle().join().orThrow().get(0);
         assertEquals(order, settled.order());
         done(bench.client(SALLY).reply(settled.answer().orThrow().id(), 30, bytes("cut")));
-        assertEquals(List.of(), new MarketClient(restarted).settle().join());
+        assertEquals(List.of(), new MarketClient(restarted).settle().join().orThrow());
         assertEquals(70, bench.balance(BELLA));
     }
 
@@ -70,7 +70,7 @@ class OrderMemoryTest {
         client.refusal = Optional.of(new GroupStoppedException("three replicas have stopped"));
         assertThrows(GroupStoppedException.class, () -> bella.request(bench.haircut(1)));
         done(bella.request(bench.haircut(1)));
-        assertEquals(1, new MarketClient(program()).settle().join().size());
+        assertEquals(1, new MarketClient(program()).settle().join().orThrow().size());
         assertEquals(70, bench.balance(BELLA));
     }
 

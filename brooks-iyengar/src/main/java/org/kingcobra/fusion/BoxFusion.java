@@ -92,13 +92,13 @@ public final class BoxFusion {
      */
     private static Extent extent(List<Box> boxes, int axis, int needed) {
         int across = 1 - axis;
-        long[] places = boxes.stream()
+        long[] coordinates = boxes.stream()
                 .map(box -> box.axis(across))
                 .flatMapToLong(side -> LongStream.of(side.lo(), side.hi()))
                 .sorted()
                 .distinct()
                 .toArray();
-        LineSweep sweep = new LineSweep(places, across);
+        LineSweep sweep = new LineSweep(coordinates, across);
         List<Box> starting = sortedBy(boxes, box -> box.axis(axis).lo());
         List<Box> ending = sortedBy(boxes, box -> box.axis(axis).hi());
         Extent extent = new Extent();
@@ -127,19 +127,19 @@ public final class BoxFusion {
 
     /** The line while it moves. */
     private static final class LineSweep {
-        private final long[] places;
+        private final long[] coordinates;
         private final int across;
         private final CoverTree tree;
 
-        LineSweep(long[] places, int across) {
-            this.places = places;
+        LineSweep(long[] coordinates, int across) {
+            this.coordinates = coordinates;
             this.across = across;
-            tree = new CoverTree(places.length);
+            tree = new CoverTree(coordinates.length);
         }
 
         void cover(Box box, int amount) {
             Interval side = box.axis(across);
-            tree.add(Arrays.binarySearch(places, side.lo()), Arrays.binarySearch(places, side.hi()), amount);
+            tree.add(Arrays.binarySearch(coordinates, side.lo()), Arrays.binarySearch(coordinates, side.hi()), amount);
         }
 
         int maximum() {

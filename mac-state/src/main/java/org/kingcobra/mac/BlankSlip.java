@@ -35,7 +35,8 @@ public final class BlankSlip {
      */
     public PaymentSlip payTo(ClientId receiver, Identity payer) {
         checkArgument(payer.id().equals(coins.get(0).receiver()), "expected the identity that set the coins aside");
-        checkState(signed.compareAndSet(false, true), "expected a blank slip, this one is signed");
+        checkState(
+                signed.compareAndSet(false, true), "this slip is already signed: set other coins aside for a new one");
         List<Spend> spends = coins.stream()
                 .map(coin -> new Spend(coin.coin(), coin.hop(), receiver))
                 .toList();

@@ -132,9 +132,9 @@ final class ChangeMaker {
         long offValue = off.stream().mapToLong(this::valueOf).sum();
         List<Integer> rest = denominations(value - offValue);
         boolean isWhole = offValue + rest.stream().mapToLong(this::valueOf).sum() == value;
-        boolean hasRoom = state.coins.count() <= Coins.COINS_MAX - off.size() - rest.size()
+        boolean hasCapacity = state.coins.count() <= Coins.COINS_MAX - off.size() - rest.size()
                 && state.books.supply().minted() <= Long.MAX_VALUE - value;
-        if (off.isEmpty() || !isWhole || !hasRoom) {
+        if (off.isEmpty() || !isWhole || !hasCapacity) {
             return List.of();
         }
         int holder = state.coins.holder(coin);

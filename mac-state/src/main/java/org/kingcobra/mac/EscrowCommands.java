@@ -144,7 +144,7 @@ final class EscrowCommands {
         if (escrow.deadlineMicros() <= cause.agreedTimeMicros()) {
             return LedgerStatus.DEADLINE_PASSED;
         }
-        if (!state.hasRoom(escrow.coins().size(), escrow.payee())) {
+        if (!state.hasCapacity(escrow.coins().size(), escrow.payee())) {
             return LedgerStatus.LEDGER_FULL;
         }
         escrows.release(id, escrow, new Stamp(cause.sequence(), cause.index()));
@@ -188,7 +188,7 @@ final class EscrowCommands {
         if (coins.isEmpty() || coins.size() > Escrows.COINS_MAX) {
             return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
         }
-        if (!state.hasRoom(coins.size(), payee)) {
+        if (!state.hasCapacity(coins.size(), payee)) {
             return LedgerStatus.LEDGER_FULL;
         }
         int mark = state.mark();
@@ -235,7 +235,7 @@ final class EscrowCommands {
         call.require(isDue || !escrow.isManaged(), LedgerStatus.HELD_BY_A_SERVICE);
         call.require(isDue || escrow.payee().equals(call.client()), LedgerStatus.NOT_THE_PAYEE);
         call.require(isDue || !isForSlips(escrow), LedgerStatus.SET_ASIDE_FOR_SLIPS);
-        refundAndTell(id, escrow, isDue, call.context());
+        refundAndEmit(id, escrow, isDue, call.context());
         return Done.DONE;
     }
 
@@ -259,18 +259,18 @@ final class EscrowCommands {
     /** If a listener refuses or throws, the refund stands without its event. So no listener can keep any coins locked. */
     private void refundAtDeadline(EscrowId id, Escrow escrow, Ordered reading, Context context) {
         state.books.balance();
-        Reply heard = context.attempt(reading, () -> "the refund of " + id, own -> {
-            refundAndTell(id, escrow, true, own);
+        Reply outcome = context.attempt(reading, () -> "the refund of " + id, own -> {
+            refundAndEmit(id, escrow, true, own);
             state.books.balance();
             return Reply.DONE;
         });
-        if (!heard.effective()) {
+        if (!outcome.effective()) {
             state.books.undone();
             var unusedValue = escrows.refund(id, escrow);
         }
     }
 
-    private void refundAndTell(EscrowId id, Escrow escrow, boolean atDeadline, Context context) {
+    private void refundAndEmit(EscrowId id, Escrow escrow, boolean atDeadline, Context context) {
         long value = escrows.refund(id, escrow);
         context.emit(new EscrowRefunded(id, payer(escrow), escrow.payee(), value, atDeadline));
     }

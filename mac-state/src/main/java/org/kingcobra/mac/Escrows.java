@@ -47,11 +47,11 @@ final class Escrows {
      * out. Coins that are locked cannot back a second escrow, not even under another key.
      */
     long leastLocked() {
-        return open.size() < state.configuration.budget().escrows() / 2 ? 1 : scarcePlaceValue();
+        return open.size() < state.configuration.budget().escrows() / 2 ? 1 : scarcityDeposit();
     }
 
     /** More than two places' share of the supply. */
-    long scarcePlaceValue() {
+    long scarcityDeposit() {
         Supply supply = state.books.supply();
         return (supply.minted() - supply.retired())
                         / (state.configuration.budget().escrows() / 2)
@@ -63,8 +63,8 @@ final class Escrows {
         if (open.contains(id)) {
             return LedgerStatus.ESCROW_ALREADY_OPEN;
         }
-        boolean hasPlace = open.size() < state.configuration.budget().escrows() && locked >= leastLocked();
-        return hasPlace ? LedgerStatus.DONE : LedgerStatus.TOO_MANY_ESCROWS;
+        boolean hasCapacity = open.size() < state.configuration.budget().escrows() && locked >= leastLocked();
+        return hasCapacity ? LedgerStatus.DONE : LedgerStatus.TOO_MANY_ESCROWS;
     }
 
     /**
@@ -74,11 +74,11 @@ final class Escrows {
     List<Long> lockDeposit(Escrow escrow, long amount) {
         List<Long> deposit = new ArrayList<>();
         int end = state.coins.count() + 1;
-        int room = COINS_MAX - escrow.coins().size();
+        int remaining = COINS_MAX - escrow.coins().size();
         long left = amount;
         int paidEnd = 1;
         for (int coin = 1;
-                coin < end && left > 0 && room > 0;
+                coin < end && left > 0 && remaining > 0;
                 coin = state.coins.find(escrow.payer(), coin + 1, paidEnd)) {
             if (coin == paidEnd) {
                 paidEnd = Math.min(end, coin + COINS_PER_CHARGE);
@@ -88,7 +88,7 @@ final class Escrows {
                 state.coins.escrow(coin);
                 deposit.add((long) coin);
                 left -= state.value(coin);
-                room--;
+                remaining--;
             }
         }
         return deposit;

@@ -191,10 +191,10 @@ public final class JointTransaction {
      * @throws IllegalArgumentException if the signer has no part
      */
     public JointTransaction signUnchecked(Identity signer) {
-        int place = signers().indexOf(signer.id());
-        checkArgument(place >= 0, "expected one of the signers %s, got %s", signers(), signer.id());
+        int at = signers().indexOf(signer.id());
+        checkArgument(at >= 0, "expected one of the signers %s, got %s", signers(), signer.id());
         List<ByteString> all = new ArrayList<>(signatures);
-        all.set(place, signer.sign(id));
+        all.set(at, signer.sign(id));
         return new JointTransaction(ledger, parts, all);
     }
 

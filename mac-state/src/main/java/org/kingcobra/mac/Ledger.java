@@ -61,9 +61,9 @@ public final class Ledger implements Service, StakeRegistry {
     private final StateRootProofs rootProofs;
     private final SpendColumns columns = new SpendColumns();
     private final Transfers transfers;
-    private final EscrowCommands escrowDesk;
+    private final EscrowCommands escrowCommands;
     private final Escrows escrows;
-    private final TransactionCommands transactionDesk;
+    private final TransactionCommands transactionCommands;
     private final Reaper reaper;
     private final QueryHandler queries;
 
@@ -80,20 +80,20 @@ public final class Ledger implements Service, StakeRegistry {
         TransferRule rule = rules.create(state);
         transfers = new Transfers(state, rule, columns);
         escrows = new Escrows(state, service);
-        escrowDesk = new EscrowCommands(state, rule, escrows);
+        escrowCommands = new EscrowCommands(state, rule, escrows);
         ReceiptBook receipts = new ReceiptBook(state, escrows, service);
-        transactionDesk = new TransactionCommands(state, rule, receipts, service);
+        transactionCommands = new TransactionCommands(state, rule, receipts, service);
         reaper = new Reaper(state, rule, space);
         ChangeMaker change = new ChangeMaker(state, reaper);
         queries = new QueryHandler(state, escrows, rootProofs);
-        ServicePayments payments = new ServicePayments(state, escrowDesk, change, reaper);
+        ServicePayments payments = new ServicePayments(state, escrowCommands, change, reaper);
 
         service.command(Mint.class, balancing(new Minting(state)::mint));
         service.command(Retire.class, balancing(reaper::retire));
         service.command(Reap.class, (reap, call) -> reaper.reap());
-        service.command(OpenEscrow.class, balancing(escrowDesk::hold));
-        service.command(Money.Release.class, balancing(escrowDesk::release));
-        service.command(Money.Refund.class, balancing(escrowDesk::refund));
+        service.command(OpenEscrow.class, balancing(escrowCommands::hold));
+        service.command(Money.Release.class, balancing(escrowCommands::release));
+        service.command(Money.Refund.class, balancing(escrowCommands::refund));
         service.command(Money.Pay.class, balancing(payments::pay));
         service.command(Money.PayCoins.class, balancing(payments::pay));
         service.command(Money.Payout.class, balancing(payments::payOut));
@@ -101,7 +101,7 @@ public final class Ledger implements Service, StakeRegistry {
         service.command(Money.Hold.class, balancing(payments::hold));
         service.command(Money.HoldCoins.class, balancing(payments::hold));
         service.command(Redeem.class, balancing(new SlipCommands(state, rule, escrows, Ed25519.fastest())::redeem));
-        service.command(Commit.class, balancing(transactionDesk::commit));
+        service.command(Commit.class, balancing(transactionCommands::commit));
         service.command(ProveTrail.class, queries::proveTrail);
 
         service.query(BalancesOf.class, queries::balances);
@@ -110,7 +110,7 @@ public final class Ledger implements Service, StakeRegistry {
         service.query(TotalSupply.class, query -> supply());
         service.query(NextSerial.class, query -> new CoinId(state.coins.count() + 1L));
         service.query(TrailOf.class, queries::trail);
-        service.query(OutcomeOf.class, transactionDesk::outcome);
+        service.query(OutcomeOf.class, transactionCommands::outcome);
         service.query(ReceiptsOf.class, receipts::page);
         service.query(HopCount.class, query -> new HopTotal(state.hops.size(), configuration.mint()));
         service.query(HopsAfter.class, queries::hops);
@@ -177,8 +177,8 @@ public final class Ledger implements Service, StakeRegistry {
     public void onTime(Ordered cause, Context context) {
         state.books.undone(); // as before a command
         state.onTime(cause.agreedTimeMicros());
-        transactionDesk.onTime(cause.agreedTimeMicros());
-        escrowDesk.onTime(cause, context);
+        transactionCommands.onTime(cause.agreedTimeMicros());
+        escrowCommands.onTime(cause, context);
         reaper.onTime(cause.agreedTimeMicros());
         state.books.balance();
     }
@@ -189,12 +189,12 @@ public final class Ledger implements Service, StakeRegistry {
      * @param deadlineMicros agreed time from which they go back; in the past, they do so when time next advances
      */
     public LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
-        return balanced(escrowDesk.hold(id, payer, payee, coins, deadlineMicros));
+        return balanced(escrowCommands.hold(id, payer, payee, coins, deadlineMicros));
     }
 
     /** The coins go to the payee. Refused from the deadline on. */
     public LedgerStatus release(EscrowId id, Ordered cause) {
-        return balanced(escrowDesk.release(id, cause));
+        return balanced(escrowCommands.release(id, cause));
     }
 
     /**
@@ -202,17 +202,17 @@ public final class Ledger implements Service, StakeRegistry {
      * little it is worth: so a service that calls this must bound the number of its escrows.
      */
     public LedgerStatus releasePart(EscrowId id, ClientId payee, int coins, Ordered cause) {
-        return balanced(escrowDesk.releasePart(id, payee, coins, cause));
+        return balanced(escrowCommands.releasePart(id, payee, coins, cause));
     }
 
     /** As {@link #hold} and {@link #release} in one step, which needs no place for an escrow. */
     public LedgerStatus pay(ClientId payer, ClientId payee, List<CoinId> coins, Ordered cause) {
-        return balanced(escrowDesk.pay(payer, payee, coins, cause));
+        return balanced(escrowCommands.pay(payer, payee, coins, cause));
     }
 
     /** The coins are the payer's to dispose of again. */
     public LedgerStatus refund(EscrowId id) {
-        return balanced(escrowDesk.refund(id));
+        return balanced(escrowCommands.refund(id));
     }
 
     private LedgerStatus balanced(LedgerStatus status) {

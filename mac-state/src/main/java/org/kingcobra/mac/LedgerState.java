@@ -117,8 +117,8 @@ final class LedgerState {
     }
 
     /** Whether so many coins can go to a receiver, perhaps a new one. */
-    boolean hasRoom(int coins, ClientId receiver) {
-        return hops.room() >= coins && (!participants.isFull() || participants.number(receiver) != 0);
+    boolean hasCapacity(int coins, ClientId receiver) {
+        return hops.remaining() >= coins && (!participants.isFull() || participants.number(receiver) != 0);
     }
 
     /** The coin goes to a new holder, and its trail grows by one hop. Balances are the caller's. */

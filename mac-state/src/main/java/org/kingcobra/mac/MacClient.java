@@ -47,11 +47,11 @@ import org.kingcobra.mac.wire.TransferReply;
  */
 public final class MacClient {
     private final Client client;
-    private final Wallet purse;
+    private final Wallet wallet;
 
     public MacClient(Client client) {
         this.client = client;
-        this.purse = Wallet.of(client);
+        this.wallet = Wallet.of(client);
     }
 
     public ClientId id() {
@@ -95,7 +95,7 @@ public final class MacClient {
         return then(client.submit(new HoldingsOf(id(), serial)), page -> {
             long lacking = amount;
             for (HeldCoin coin : page.coins()) {
-                if (!purse.isInUse(coin.id())) {
+                if (!wallet.isInUse(coin.id())) {
                     found.add(new MacCoin(this, coin.id(), coin.denomination(), coin.hop()));
                     lacking -= coin.denomination();
                 }
@@ -199,7 +199,7 @@ public final class MacClient {
      * them by their coins and hops, which no two payments share.
      */
     public CompletableFuture<Answer<List<Settled>>> settle() {
-        return purse.settle(client, Ledger.TAG, (payment, reply) -> {
+        return wallet.settle(client, Ledger.TAG, (payment, reply) -> {
                     List<Spend> spends = LedgerCommands.spends(payment);
                     return new Settled(spends, statuses(reply, spends.size()));
                 })
@@ -207,21 +207,21 @@ public final class MacClient {
     }
 
     CompletableFuture<Reply> pay(List<Spend> spends, ByteString payment) {
-        return purse.send(client, Ledger.TAG, spends.stream().map(Spend::coin).toList(), payment);
+        return wallet.send(client, Ledger.TAG, spends.stream().map(Spend::coin).toList(), payment);
     }
 
     /** Sends a command that uses coins up, and that nobody misses if its answer is lost: the coins are where the ledger says. */
     private <R> CompletableFuture<Answer<R>> submit(List<Spend> spends, Command<R> command) {
         List<CoinId> coins = spends.stream().map(Spend::coin).toList();
-        purse.take(coins, command);
+        wallet.take(coins, command);
         boolean isSent = false;
         try {
             CompletableFuture<Answer<R>> reply = client.submit(command);
             isSent = true;
-            return reply.whenComplete((done, failure) -> purse.release(coins, command));
+            return reply.whenComplete((done, failure) -> wallet.release(coins, command));
         } finally {
             if (!isSent) {
-                purse.release(coins, command);
+                wallet.release(coins, command);
             }
         }
     }
@@ -233,7 +233,7 @@ public final class MacClient {
 
     /** Puts coins into escrow until they are released, refunded or due; uses their handles up. */
     public CompletableFuture<Answer<EscrowId>> hold(List<MacCoin> coins, ClientId payee, long deadlineMicros) {
-        checkArgument(!payee.equals(id()), "expected a payee, got the payer: coins are set aside by setAside");
+        checkArgument(!payee.equals(id()), "the payee is the payer: call setAside to set coins aside for a slip");
         List<Spend> spends = coins.stream().map(coin -> coin.take(payee)).toList();
         return submit(spends, new OpenEscrow(spends, deadlineMicros));
     }
@@ -317,8 +317,8 @@ public final class MacClient {
     }
 
     static long againMicros(Reply reply) {
-        boolean isTold = reply.isDone() || LedgerStatus.of(reply) == LedgerStatus.COIN_MOVED_TOO_OFTEN;
-        return isTold ? parse(reply).getAgainMicros() : 0;
+        boolean hasRetryTime = reply.isDone() || LedgerStatus.of(reply) == LedgerStatus.COIN_MOVED_TOO_OFTEN;
+        return hasRetryTime ? parse(reply).getAgainMicros() : 0;
     }
 
     static List<LedgerStatus> statuses(Reply reply, int count) {
@@ -334,7 +334,8 @@ public final class MacClient {
             return TransferReply.parseFrom(reply.result());
         } catch (InvalidProtocolBufferException e) {
             // f+1 replicas agreed on it: the client and the group are not of one version
-            throw new IllegalStateException("expected a reply of the ledger", e);
+            throw new IllegalStateException(
+                    "the ledger's reply cannot be decoded: use the group's version of the library", e);
         }
     }
 }

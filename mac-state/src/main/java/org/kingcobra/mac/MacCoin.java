@@ -12,14 +12,14 @@ import org.kingcobra.mac.MacTransaction.Moves;
  * again throws. What the ledger knows is the truth; the handle only keeps an honest program from spending twice.
  */
 public final class MacCoin {
-    private final MacClient purse;
+    private final MacClient owner;
     private final CoinId id;
     private final long denomination;
     private final int hop;
     private final AtomicBoolean moved = new AtomicBoolean();
 
-    MacCoin(MacClient purse, CoinId id, long denomination, int hop) {
-        this.purse = purse;
+    MacCoin(MacClient owner, CoinId id, long denomination, int hop) {
+        this.owner = owner;
         this.id = id;
         this.denomination = denomination;
         this.hop = hop;
@@ -40,34 +40,34 @@ public final class MacCoin {
 
     /** Gives the coin away and uses the handle up. */
     public CompletableFuture<Moves> move(ClientId receiver) {
-        return purse.transaction().pay(this, receiver).submit();
+        return owner.transaction().pay(this, receiver).submit();
     }
 
     /** Sends the coin to oneself: what was signed at its hop before can no longer be executed. */
     public CompletableFuture<Moves> renew() {
-        return move(purse.id());
+        return move(owner.id());
     }
 
     /** Gives up the coin for good and uses the handle up. */
     public CompletableFuture<Answer<Done>> retire() {
-        return purse.retire(this);
+        return owner.retire(this);
     }
 
     /** Takes the coin out of the handle. */
     Spend take(ClientId receiver) {
         if (!moved.compareAndSet(false, true)) {
-            throw new IllegalStateException("expected a coin in hand, but " + id + " was moved from here");
+            throw new IllegalStateException("the handle of " + id + " is used up: get a new one from MacClient.coins");
         }
         return new Spend(id, hop, receiver);
     }
 
     /** A handle for the same coin, when the ledger says that it did not move. */
-    MacCoin inHandAgain() {
-        return new MacCoin(purse, id, denomination, hop);
+    MacCoin freshHandle() {
+        return new MacCoin(owner, id, denomination, hop);
     }
 
     MacCoin renewed() {
-        return new MacCoin(purse, id, denomination, hop + 1);
+        return new MacCoin(owner, id, denomination, hop + 1);
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.kingcobra.mac.JointTransaction.Payment;
  * Paying uses the coin's handle up. Nothing happens on the ledger before the transaction is submitted or committed.
  */
 public final class MacTransaction {
-    private final MacClient purse;
+    private final MacClient owner;
     private final List<MacCoin> coins = new ArrayList<>();
     private final List<Spend> spends = new ArrayList<>();
     private final List<Delivery> deliveries = new ArrayList<>();
@@ -33,8 +33,8 @@ public final class MacTransaction {
     private Optional<Part> proposed = Optional.empty();
     private boolean ended;
 
-    MacTransaction(MacClient purse) {
-        this.purse = purse;
+    MacTransaction(MacClient owner) {
+        this.owner = owner;
     }
 
     /** Adds a coin, whose handle is used up. */
@@ -48,7 +48,7 @@ public final class MacTransaction {
     /** Adds a new receipt for goods that this party owes as their issuer. */
     public MacTransaction issue(Goods goods, ClientId receiver) {
         checkNotProposed();
-        checkArgument(goods.issuer().equals(purse.id()), "expected %s as the issuer of %s", purse.id(), goods);
+        checkArgument(goods.issuer().equals(owner.id()), "expected %s as the issuer of %s", owner.id(), goods);
         deliveries.add(new Delivery(goods, receiver, Optional.empty(), 0));
         return this;
     }
@@ -56,7 +56,7 @@ public final class MacTransaction {
     /** Adds a receipt that this party holds. Handing it to its issuer ends it. */
     public MacTransaction handOver(GoodsReceipt receipt, ClientId receiver) {
         checkNotProposed();
-        checkArgument(receipt.holder().equals(purse.id()), "expected %s as the holder of %s", purse.id(), receipt);
+        checkArgument(receipt.holder().equals(owner.id()), "expected %s as the holder of %s", owner.id(), receipt);
         deliveries.add(new Delivery(receipt.goods(), receiver, Optional.of(receipt.id()), receipt.hop()));
         return this;
     }
@@ -92,8 +92,8 @@ public final class MacTransaction {
         List<Payment> payments = IntStream.range(0, coins.size())
                 .mapToObj(i -> new Payment(spends.get(i), coins.get(i).denomination()))
                 .toList();
-        Part part = new Part(purse.id(), reference, deadlineMicros, payments, deliveries);
-        JointTransaction proposal = JointTransaction.of(purse.groupId(), List.of(part));
+        Part part = new Part(owner.id(), reference, deadlineMicros, payments, deliveries);
+        JointTransaction proposal = JointTransaction.of(owner.groupId(), List.of(part));
         proposed = Optional.of(part);
         return proposal;
     }
@@ -108,12 +108,12 @@ public final class MacTransaction {
      */
     public JointTransaction sign(JointTransaction terms, Identity signer) {
         checkState(!ended && proposed.isPresent(), "expected a transaction that is proposed and not yet signed");
-        checkArgument(signer.id().equals(purse.id()), "expected the identity of %s, got %s", purse.id(), signer.id());
-        checkArgument(terms.isFor(purse.groupId()), "expected terms for this group's ledger");
+        checkArgument(signer.id().equals(owner.id()), "expected the identity of %s, got %s", owner.id(), signer.id());
+        checkArgument(terms.isFor(owner.groupId()), "expected terms for this group's ledger");
         checkArgument(terms.parts().contains(proposed.get()), "expected terms that contain the proposal unchanged");
-        long value = terms.valueFor(purse.id());
+        long value = terms.valueFor(owner.id());
         checkArgument(value >= expectedValue, "expected coins worth %s, the terms give %s", expectedValue, value);
-        List<Goods> offered = new ArrayList<>(terms.goodsFor(purse.id()));
+        List<Goods> offered = new ArrayList<>(terms.goodsFor(owner.id()));
         for (Goods goods : expectedGoods) {
             checkArgument(offered.remove(goods), "expected a receipt for %s, the terms give %s", goods, offered);
         }
@@ -141,15 +141,15 @@ public final class MacTransaction {
         checkState(
                 proposed.isEmpty() && deliveries.isEmpty() && expectedGoods.isEmpty() && expectedValue == 0,
                 "expected a plain payment; with goods or demands, call propose, sign and commit");
-        CompletableFuture<Reply> reply = purse.pay(spends, payment);
+        CompletableFuture<Reply> reply = owner.pay(spends, payment);
         end();
-        return reply.thenApply(this::came);
+        return reply.thenApply(this::movesOf);
     }
 
     /** Gives the coins back; nothing was signed. */
     public List<MacCoin> cancel() {
         end();
-        return coins.stream().map(MacCoin::inHandAgain).toList();
+        return coins.stream().map(MacCoin::freshHandle).toList();
     }
 
     private void end() {
@@ -157,16 +157,16 @@ public final class MacTransaction {
         ended = true;
     }
 
-    private Moves came(Reply reply) {
+    private Moves movesOf(Reply reply) {
         List<LedgerStatus> statuses = MacClient.statuses(reply, spends.size());
         List<MacCoin> inHand = new ArrayList<>();
         for (int i = 0; i < statuses.size(); i++) {
             MacCoin coin = coins.get(i);
-            boolean toMyself = spends.get(i).receiver().equals(purse.id());
+            boolean toMyself = spends.get(i).receiver().equals(owner.id());
             if (statuses.get(i).isDone() && toMyself) {
                 inHand.add(coin.renewed());
             } else if (!statuses.get(i).isDone() && !statuses.get(i).isFinal()) {
-                inHand.add(coin.inHandAgain());
+                inHand.add(coin.freshHandle());
             }
         }
         return new Moves(statuses, inHand, MacClient.againMicros(reply));

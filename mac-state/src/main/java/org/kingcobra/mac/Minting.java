@@ -60,18 +60,18 @@ final class Minting {
         if (mint.firstSerial() != 0 && mint.firstSerial() != state.coins.count() + 1L) {
             return state.exists(mint.firstSerial()) ? LedgerStatus.SERIAL_ALREADY_MINTED : LedgerStatus.SERIAL_NOT_NEXT;
         }
-        return checkRoom(mint);
+        return checkCapacity(mint);
     }
 
-    private LedgerStatus checkRoom(Mint mint) {
+    private LedgerStatus checkCapacity(Mint mint) {
         Supply supply = state.books.supply();
-        long room = supply.cap() - (supply.minted() - supply.retired());
+        long remaining = supply.cap() - (supply.minted() - supply.retired());
         // divided, for a product could overflow
-        if (mint.count() > room / mint.denomination()
+        if (mint.count() > remaining / mint.denomination()
                 || mint.count() > (Long.MAX_VALUE - supply.minted()) / mint.denomination()) {
             return LedgerStatus.SUPPLY_CAP_EXCEEDED;
         }
-        boolean fits = mint.count() <= Math.min(Coins.COINS_MAX - state.coins.count(), state.hops.room())
+        boolean fits = mint.count() <= Math.min(Coins.COINS_MAX - state.coins.count(), state.hops.remaining())
                 && !state.participants.isFull();
         return fits ? LedgerStatus.DONE : LedgerStatus.LEDGER_FULL;
     }

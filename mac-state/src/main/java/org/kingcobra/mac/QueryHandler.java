@@ -119,16 +119,16 @@ final class QueryHandler {
         state.work.spend(PAGE_STEPS + (long) HOP_STEPS * query.count());
         List<HopRow> rows = new ArrayList<>();
         List<ClientId> receivers = new ArrayList<>();
-        Map<Integer, Integer> places = new TreeMap<>();
+        Map<Integer, Integer> indexes = new TreeMap<>();
         for (int i = 1; i <= query.count(); i++) {
             Hop hop = state.hops.hop(query.after() + i);
-            int place = places.computeIfAbsent(hop.receiver(), number -> {
+            int index = indexes.computeIfAbsent(hop.receiver(), number -> {
                 receivers.add(state.participants.id(number));
                 return receivers.size() - 1;
             });
             int serial = (int) hop.serial();
             long value = hop.position() == 0 ? state.value(serial) : 0;
-            rows.add(new HopRow(serial, hop.position(), hop.kind(), hop.sequence(), place, value));
+            rows.add(new HopRow(serial, hop.position(), hop.kind(), hop.sequence(), index, value));
         }
         return new HopPage(rows, receivers);
     }

@@ -82,9 +82,4 @@ final class Reaper {
             nextRunMicros.set(LongMath.saturatedAdd(nowMicros, INTERVAL_MICROS));
         }
     }
-
-    /** Coins that wait to be harvested. */
-    long waiting() {
-        return retired.size() - reaped.get();
-    }
 }

@@ -82,7 +82,7 @@ final class ReceiptBook {
         if (receipts.size() >= budget.escrows() / 2 && !lockDeposit(id, goods)) {
             throw new RefusedException(
                     LedgerStatus.TOO_MANY_RECEIPTS,
-                    "a new receipt now locks free coins of its issuer worth " + escrows.scarcePlaceValue());
+                    "a new receipt now locks free coins of its issuer worth " + escrows.scarcityDeposit());
         }
         add(new Kept(new GoodsReceipt(id, goods, delivery.receiver(), 0), deadlineMicros, false));
     }
@@ -90,7 +90,7 @@ final class ReceiptBook {
     /** After a failure the caller refuses the command, which unlocks the coins. */
     private boolean lockDeposit(Digest id, Goods goods) {
         int issuer = state.participants.number(goods.issuer());
-        long amount = escrows.scarcePlaceValue();
+        long amount = escrows.scarcityDeposit();
         if (issuer == 0 || state.participants.balance(issuer) < amount) {
             return false;
         }

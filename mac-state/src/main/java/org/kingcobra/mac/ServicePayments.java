@@ -14,14 +14,14 @@ import org.kingcobra.mac.ledger.HopKind;
 /** Handles the payments and holds of {@link Money}. */
 final class ServicePayments {
     private final LedgerState state;
-    private final EscrowCommands escrowDesk;
+    private final EscrowCommands escrowCommands;
     private final ChangeMaker selection;
     private final Reaper reaper;
 
-    ServicePayments(LedgerState state, EscrowCommands escrowDesk, ChangeMaker selection, Reaper reaper) {
+    ServicePayments(LedgerState state, EscrowCommands escrowCommands, ChangeMaker selection, Reaper reaper) {
         this.reaper = reaper;
         this.state = state;
-        this.escrowDesk = escrowDesk;
+        this.escrowCommands = escrowCommands;
         this.selection = selection;
     }
 
@@ -31,7 +31,7 @@ final class ServicePayments {
             return List.of();
         }
         List<Long> coins = choose(payer(call), pay.payee(), pay.amount(), call);
-        escrowDesk
+        escrowCommands
                 .pay(payer(call), pay.payee(), coins, call.ordered(), HopKind.PAID)
                 .orRefuse();
         return coins.stream().map(CoinId::new).toList();
@@ -40,7 +40,7 @@ final class ServicePayments {
     long pay(Money.PayCoins pay, Invocation call) {
         requireService(call);
         List<Long> coins = EscrowCommands.serials(pay.coins());
-        escrowDesk
+        escrowCommands
                 .pay(payer(call), pay.payee(), coins, call.ordered(), HopKind.PAID)
                 .orRefuse();
         return state.value(coins);
@@ -50,7 +50,7 @@ final class ServicePayments {
         int account = account(call);
         boolean toNewcomer = state.participants.number(payout.payee()) == 0;
         List<Long> coins = selection.instalment(account, payout.amount(), toNewcomer, stamp(call));
-        escrowDesk
+        escrowCommands
                 .pay(account, payout.payee(), coins, call.ordered(), HopKind.PAID)
                 .orRefuse();
         return state.value(coins);
@@ -81,7 +81,7 @@ final class ServicePayments {
         call.require(deadlineMicros > call.nowMicros(), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         EscrowId id = new EscrowId(call.caller().orElseThrow(), Codec.LONG.encode(call.nextId()));
         Escrow escrow = new Escrow(payer(call), payee, coins, deadlineMicros, List.of(), /* isManaged= */ true);
-        escrowDesk.require(escrowDesk.hold(id, escrow), escrow);
+        escrowCommands.require(escrowCommands.hold(id, escrow), escrow);
         return new Money.Held(id, state.value(coins));
     }
 

@@ -52,7 +52,7 @@ final class SlipCommands {
         call.require(slip.isSigned(state.group(command), signatures), LedgerStatus.SLIP_NOT_SIGNED);
         call.require(slip.receiver().equals(call.client()), LedgerStatus.NOT_THE_RECEIVER);
         call.require(slip.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
-        call.require(state.hasRoom(slip.spends().size(), slip.receiver()), LedgerStatus.LEDGER_FULL);
+        call.require(state.hasCapacity(slip.spends().size(), slip.receiver()), LedgerStatus.LEDGER_FULL);
         if (movesAPromisedCoin(slip, redeem.spentHop()) && givenAway(slip).test(redeem.spentHop())) {
             return new Redeemed.DoubleSpent(evidence(slip, redeem.spentHop(), call.context()));
         }

@@ -128,7 +128,7 @@ final class TransactionCommands {
         if (state.value(coin) != payment.denomination()) {
             return LedgerStatus.NOT_AS_DESCRIBED;
         }
-        if (!state.hasRoom(1, spend.receiver())) {
+        if (!state.hasCapacity(1, spend.receiver())) {
             return LedgerStatus.LEDGER_FULL;
         }
         int receiver = state.participants.register(spend.receiver());

@@ -39,7 +39,7 @@ class TransferRule {
         long newest = state.coins.newest(coin);
         int position = state.position(coin);
         if (hop != position) {
-            return hop > position ? LedgerStatus.HOP_NOT_REACHED : checkHopGoneBy(signer, coin, hop, receiver);
+            return hop > position ? LedgerStatus.HOP_NOT_REACHED : checkPastHop(signer, coin, hop, receiver);
         }
         if (state.coins.holder(coin) != signer) {
             return LedgerStatus.NOT_THE_OWNER;
@@ -81,7 +81,7 @@ class TransferRule {
      * A spend of a hop gone by harms nobody, and has innocent causes: two devices of one owner, a repetition after an answer
      * that was lost. It is told what it needs to know, and that is all.
      */
-    private LedgerStatus checkHopGoneBy(int signer, int coin, int hop, int receiver) {
+    private LedgerStatus checkPastHop(int signer, int coin, int hop, int receiver) {
         if (state.position(coin) - hop > LOOKED_BACK_MAX) {
             return LedgerStatus.HOP_TOO_LONG_AGO;
         }

@@ -41,7 +41,7 @@ final class Transfers {
 
     /** The first transfer that fails, in the order of the columns, decides. */
     Reply allOrNothing(Ordered command) {
-        if (state.hops.room() < columns.count()) {
+        if (state.hops.remaining() < columns.count()) {
             return Reply.refused(LedgerStatus.LEDGER_FULL);
         }
         long hopsBefore = state.hops.size();
@@ -69,7 +69,7 @@ final class Transfers {
 
     /** Answers with one status each, or with nothing if all are done. */
     Reply each(Ordered command) {
-        if (state.hops.room() < columns.count()) {
+        if (state.hops.remaining() < columns.count()) {
             return Reply.refused(LedgerStatus.LEDGER_FULL);
         }
         int signer = begin(command);
@@ -123,15 +123,15 @@ final class Transfers {
      */
     private int transferRuns(int signer, int from, Stamp stamp) {
         int next = from;
-        boolean goesOn = from % CoinRun.COINS_MAX == 0;
-        while (goesOn && next < columns.count()) {
+        boolean continues = from % CoinRun.COINS_MAX == 0;
+        while (continues && next < columns.count()) {
             int count = rule.allowed(signer, run, state.coins.readAll(run, fillRun(next)), columns, next);
             if (count > 0) {
                 state.moveAll(run, count, stamp, next);
                 creditRun(count);
             }
             next += count;
-            goesOn = count == CoinRun.COINS_MAX;
+            continues = count == CoinRun.COINS_MAX;
         }
         return next;
     }
@@ -243,18 +243,18 @@ final class Transfers {
         }
 
         /** A newcomer may stand in the table twice, and have their number since the first time. */
-        private int numberInTable(int place) {
-            if (numbers[place] == TransferRule.NEWCOMER) {
-                numbers[place] = participants.number(columns.table().get(place));
+        private int numberInTable(int at) {
+            if (numbers[at] == TransferRule.NEWCOMER) {
+                numbers[at] = participants.number(columns.table().get(at));
             }
-            return numbers[place];
+            return numbers[at];
         }
 
         /** Gives the newcomer a number. */
         int register(int i) {
-            int place = columns.receiver(i);
-            numbers[place] = participants.register(columns.table().get(place));
-            return numbers[place];
+            int at = columns.receiver(i);
+            numbers[at] = participants.register(columns.table().get(at));
+            return numbers[at];
         }
     }
 }

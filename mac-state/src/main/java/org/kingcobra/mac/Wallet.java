@@ -24,12 +24,12 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
-import org.kingcobra.mac.wire.PurseEntry;
+import org.kingcobra.mac.wire.WalletEntry;
 
 /**
- * The payments and orders of a client that have no answer yet. Everything that pays through one {@link Client} shares its purse, so no coin is
+ * The payments and orders of a client that have no answer yet. Everything that pays through one {@link Client} shares its wallet, so no coin is
  * used for two payments at a time. With a {@link ClientMemory} each is written down before it is sent. A program that starts again then
- * finishes it ({@link MacClient#settle}) instead of paying twice. Several devices of one owner each have a purse of their own. If two pay
+ * finishes it ({@link MacClient#settle}) instead of paying twice. Several devices of one owner each have a wallet of their own. If two pay
  * with one coin, the ledger refuses the second, and that is all. Safe to use from any thread.
  */
 public final class Wallet {
@@ -38,14 +38,14 @@ public final class Wallet {
     /** What an entry takes beside its command and its coins, rounded up. */
     private static final int ENTRY_BYTES = 96;
 
-    private static final ConcurrentMap<Client, Wallet> PURSES =
+    private static final ConcurrentMap<Client, Wallet> WALLETS =
             new MapMaker().weakKeys().makeMap();
 
     private final ClientMemory memory;
     /** Whose entries these are, and in which group. */
     private final ByteString owner;
     /** Commands without an answer, by number. */
-    private final TreeMap<Long, PurseEntry> sent = new TreeMap<>();
+    private final TreeMap<Long, WalletEntry> sent = new TreeMap<>();
     /** By coin: the command that it is used for. */
     private final TreeMap<CoinId, Object> inUse = new TreeMap<>();
 
@@ -59,11 +59,11 @@ public final class Wallet {
         this.memory = memory;
         this.owner = client.groupId().bytes().concat(client.id().key());
         for (ByteString bytes : memory.read()) {
-            PurseEntry entry = parse(bytes);
+            WalletEntry entry = parse(bytes);
             checkState(
                     entry.getOwner().equals(owner),
-                    "expected a memory of %s in group %s, got one of another client or group: nothing was sent; "
-                            + "open the purse with another folder, one for each client and group",
+                    "the wallet's memory belongs to another client or group than %s in group %s, so nothing was sent: "
+                            + "open the wallet with another folder, one for each client and group",
                     client.id(),
                     client.groupId().abbreviated());
             lastNumber = entry.getNumber();
@@ -75,41 +75,44 @@ public final class Wallet {
         sent.forEach((number, entry) -> coins(entry).forEach(coin -> inUse.put(coin, number)));
     }
 
-    private static PurseEntry parse(ByteString bytes) {
+    private static WalletEntry parse(ByteString bytes) {
         try {
-            return PurseEntry.parseFrom(bytes);
+            return WalletEntry.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected an entry of a purse", e);
+            throw new IllegalStateException(
+                    "the wallet's memory holds a damaged entry: restore its folder from a backup", e);
         }
     }
 
-    private static List<CoinId> coins(PurseEntry entry) {
+    private static List<CoinId> coins(WalletEntry entry) {
         return entry.getCoinsList().stream().map(CoinId::new).toList();
     }
 
-    /** The client's purse. One that is not {@link #open opened} forgets with its program. */
+    /** The client's wallet. One that is not {@link #open opened} forgets with its program. */
     public static Wallet of(Client client) {
-        return PURSES.computeIfAbsent(client, opener -> new Wallet(client, ClientMemory.NONE));
+        return WALLETS.computeIfAbsent(client, opener -> new Wallet(client, ClientMemory.NONE));
     }
 
     /**
-     * Opens the client's purse with what it remembers. Reads, and may block. A memory belongs to one client in one group. In another
+     * Opens the client's wallet with what it remembers. Reads, and may block. A memory belongs to one client in one group. In another
      * group the same coins and hops are other money, so an old payment would be made again there.
      *
      * @throws IllegalStateException if the memory belongs to another client or group; nothing is sent, and the memory stays as it is. Or
-     *     if the client has a purse already: open it before anything else pays
+     *     if the client has a wallet already: open it before anything else pays
      */
     public static Wallet open(Client client, ClientMemory memory) {
-        Wallet purse = new Wallet(client, memory);
-        checkState(PURSES.putIfAbsent(client, purse) == null, "expected a client that has no purse yet");
-        return purse;
+        Wallet wallet = new Wallet(client, memory);
+        checkState(
+                WALLETS.putIfAbsent(client, wallet) == null,
+                "the client already has a wallet: open the wallet before the client is used for payments");
+        return wallet;
     }
 
     /**
      * Writes a command down that uses coins, and sends it. While its outcome is open, it stays written down, and its coins stay in use. A
      * command of another service than the ledger is sent again if it is written down already: such a service knows its orders by name.
      *
-     * @param client whose purse this is
+     * @param client whose wallet this is
      * @throws IllegalStateException if another command uses one of the coins
      * @throws ClientException if nothing was sent and nothing will be: the coins are free
      * @throws IllegalArgumentException likewise, if the command is too large for the group
@@ -131,7 +134,7 @@ public final class Wallet {
     /**
      * Sends all commands to a service again that have no answer, as they were sent before.
      *
-     * @param client whose purse this is
+     * @param client whose wallet this is
      * @param outcome of a command and its reply
      */
     public <T> CompletableFuture<List<T>> settle(Client client, int service, BiFunction<ByteString, Reply, T> outcome) {
@@ -178,7 +181,7 @@ public final class Wallet {
         for (CoinId coin : coins) {
             checkState(
                     inUse.getOrDefault(coin, command).equals(command),
-                    "expected a coin in hand, but %s is in a payment that has no answer yet",
+                    "%s is in a payment that has no answer yet: wait for the answer, or pay with another coin",
                     coin);
         }
         coins.forEach(coin -> inUse.put(coin, command));
@@ -199,7 +202,7 @@ public final class Wallet {
     synchronized long sign(int service, Collection<CoinId> coins, ByteString command) {
         long number = lastNumber + 1;
         take(coins, number);
-        PurseEntry entry = PurseEntry.newBuilder()
+        WalletEntry entry = WalletEntry.newBuilder()
                 .setNumber(number)
                 .setOwner(owner)
                 .setService(service)
@@ -224,7 +227,7 @@ public final class Wallet {
     private synchronized void takeBack(long number, RuntimeException reason) {
         answered.add(number);
         try {
-            write(PurseEntry.newBuilder()
+            write(WalletEntry.newBuilder()
                     .setNumber(lastNumber + 1)
                     .setOwner(owner)
                     .addAllAnswered(answered)
@@ -237,7 +240,7 @@ public final class Wallet {
         forget(number);
     }
 
-    private void write(PurseEntry entry) {
+    private void write(WalletEntry entry) {
         if (answeredBytes <= ANSWERED_BYTES_MAX) {
             memory.append(entry.toByteString());
         } else {
@@ -259,7 +262,7 @@ public final class Wallet {
     }
 
     private void forget(long number) {
-        PurseEntry entry = requireNonNull(sent.remove(number));
+        WalletEntry entry = requireNonNull(sent.remove(number));
         release(coins(entry), number);
         answeredBytes += entry.getSerializedSize() + ENTRY_BYTES;
     }

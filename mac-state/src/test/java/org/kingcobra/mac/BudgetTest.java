@@ -47,7 +47,7 @@ class BudgetTest {
 
     @Test
     void theRefusalSaysFromWhenTheCoinMayMoveAgain() {
-        MacClient alice = new MacClient(new DirectClient(cast.harness, ALICE));
+        MacClient alice = new MacClient(cast.harness.client(ALICE));
         cast.harness.advanceTo(PERIOD_MICROS + 5);
         MacCoin coin = alice.coins().join().orThrow().get(0);
         for (int i = 0; i < MOVES; i++) {
@@ -138,14 +138,11 @@ class BudgetTest {
     void oneCoinAfterAMillionOthersIsFound() {
         Cast large = million();
         large.harness.execute(MINT, new Mint(10, 1, BOB.id()));
-        MacClient bob = new MacClient(new DirectClient(large.harness, BOB));
+        MacClient bob = new MacClient(large.harness.client(BOB));
         assertEquals(10, bob.coins().join().orThrow().get(0).denomination());
         assertEquals(
                 List.of(),
-                new MacClient(new DirectClient(large.harness, CAROL))
-                        .coins()
-                        .join()
-                        .orThrow());
+                new MacClient(large.harness.client(CAROL)).coins().join().orThrow());
     }
 
     private static Cast million() {

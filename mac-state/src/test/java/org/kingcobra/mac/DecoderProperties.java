@@ -1,6 +1,7 @@
 package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -15,10 +16,12 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
@@ -119,10 +122,12 @@ class DecoderProperties {
     }
 
     private static void execute(PureLedger ledger, RequestedOperation operation) {
-        Reply byAlice = ledger.execute(Cast.ALICE.id(), operation);
-        Reply byMint = ledger.execute(Cast.MINT.id(), operation);
-        assertEquals(byAlice.isDone(), byAlice.effective() && byAlice.status() == 0);
-        assertEquals(true, byMint.status() >= 0);
+        for (ClientId client : List.of(Cast.ALICE.id(), Cast.MINT.id())) {
+            // PureLedger lets a service's exception through, so a ledger that throws fails here.
+            Reply reply = ledger.execute(client, operation);
+            assertFalse(reply.is(CoreStatus.SERVICE_FAILED), reply::text);
+            assertEquals(reply.isDone(), reply.effective(), reply::text);
+        }
     }
 
     private static PureLedger ledger() {

@@ -241,7 +241,7 @@ class DoubleSpendTest {
     }
 
     private MacClient client(Identity who) {
-        return new MacClient(new DirectClient(cast.harness, who));
+        return new MacClient(cast.harness.client(who));
     }
 
     @Test

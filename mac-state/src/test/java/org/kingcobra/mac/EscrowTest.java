@@ -154,10 +154,7 @@ class EscrowTest {
     }
 
     private static List<MacCoin> coins(Cast cast, Identity holder) {
-        return new MacClient(new DirectClient(cast.harness, holder))
-                .coins()
-                .join()
-                .orThrow();
+        return new MacClient(cast.harness.client(holder)).coins().join().orThrow();
     }
 
     /**
@@ -179,7 +176,7 @@ class EscrowTest {
         int opened = 0;
         Identity key = CAROL;
         for (List<MacCoin> left = coins(crowded, key); !left.isEmpty(); left = coins(crowded, key)) {
-            MacClient carol = new MacClient(new DirectClient(crowded.harness, key));
+            MacClient carol = new MacClient(crowded.harness.client(key));
             if (!carol.hold(left.subList(0, 1), BOB.id(), DEADLINE_MICROS)
                     .join()
                     .isDone()) {

@@ -34,7 +34,7 @@ class GoodsReceiptTest {
             MINT.id(), 1_000, List.of(10L), new LedgerConfiguration.Budget(250, EXPIRY, 4, EXPIRY)))));
 
     private MacClient client(Identity who) {
-        return new MacClient(new DirectClient(cast.harness, who));
+        return new MacClient(cast.harness.client(who));
     }
 
     private void refused(LedgerStatus status, JointTransaction transaction) {

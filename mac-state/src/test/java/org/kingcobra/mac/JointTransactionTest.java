@@ -54,7 +54,7 @@ class JointTransactionTest {
     private final MacClient bob = client(BOB);
 
     private MacClient client(Identity who) {
-        return new MacClient(new DirectClient(cast.harness, who));
+        return new MacClient(cast.harness.client(who));
     }
 
     private void refused(LedgerStatus status, JointTransaction transaction) {

@@ -22,11 +22,11 @@ import org.kingcobra.mac.MacTransaction.Moves;
 
 class MacClientTest {
     private final Cast cast = Cast.withThreeCoins();
-    private final MacClient alice = purse(ALICE);
-    private final MacClient bob = purse(BOB);
+    private final MacClient alice = wallet(ALICE);
+    private final MacClient bob = wallet(BOB);
 
-    private MacClient purse(Identity who) {
-        return new MacClient(new DirectClient(cast.harness, who));
+    private MacClient wallet(Identity who) {
+        return new MacClient(cast.harness.client(who));
     }
 
     @Test
@@ -110,7 +110,7 @@ class MacClientTest {
 
     @Test
     void twoDevicesOfOneOwnerPayWithOneCoinAndExactlyOneWins() {
-        MacClient otherDevice = purse(ALICE);
+        MacClient otherDevice = wallet(ALICE);
         MacCoin here = alice.coins().join().orThrow().get(0);
         MacCoin there = otherDevice.coins().join().orThrow().get(0);
         assertEquals(List.of(LedgerStatus.DONE), here.move(BOB.id()).join().statuses());
@@ -137,7 +137,7 @@ class MacClientTest {
 
     @Test
     void theMintIssuesAndTheReaperHarvests() {
-        Answer<CoinId> minted = purse(MINT).mint(1, 3, ALICE.id()).join();
+        Answer<CoinId> minted = wallet(MINT).mint(1, 3, ALICE.id()).join();
         assertEquals(Optional.of(new CoinId(4)), minted.value());
         assertEquals(
                 LedgerStatus.NOT_THE_MINT, alice.mint(1, 3, ALICE.id()).join().status());
@@ -168,10 +168,10 @@ class MacClientTest {
         cast.done(MINT, new Mint(1, 2 * LedgerQueries.ASKED_MAX + 5, CAROL.id()));
         assertEquals(
                 2 * LedgerQueries.ASKED_MAX + 5,
-                purse(CAROL).coins().join().orThrow().size());
+                wallet(CAROL).coins().join().orThrow().size());
         assertEquals(
                 2 * LedgerQueries.ASKED_MAX,
-                purse(CAROL)
+                wallet(CAROL)
                         .coinsWorth(LedgerQueries.ASKED_MAX + 1)
                         .join()
                         .orThrow()

@@ -50,7 +50,7 @@ class ProofOfWorkTest {
         cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(10, 6, ALICE.id(), 1, nonces.concat(nonces)));
         cast.done(MINT, proved);
         cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(10, 3, ALICE.id(), 0, nonces));
-        MacClient restored = new MacClient(new DirectClient(cast.harness.restoredCopy(), MINT));
+        MacClient restored = new MacClient(cast.harness.restoredCopy().client(MINT));
         assertEquals(new CoinId(4), restored.mint(1, 2, BOB.id(), FF).join().orThrow());
     }
 }

@@ -67,13 +67,13 @@ class WalletTest {
     private final Cast cast = Cast.withThreeCoins();
     private final Disk disk = new Disk();
 
-    private DirectClient program() {
-        return new DirectClient(cast.harness, ALICE);
+    private FailingClient program() {
+        return new FailingClient(cast.harness, ALICE);
     }
 
     /** A shop whose every request handler makes its own {@link MacClient} on the shop's one client. */
     @Test
-    void allWhoPayWithOneClientShareItsPurse() {
+    void allWhoPayWithOneClientShareItsWallet() {
         Client shop = program();
         MacCoin inOne = new MacClient(shop).coins().join().orThrow().get(0);
         MacCoin inTwo = new MacClient(shop).coins().join().orThrow().get(0);
@@ -169,7 +169,7 @@ class WalletTest {
     @ParameterizedTest
     @MethodSource("nothingWasSent")
     void aPaymentThatWasNeverSentIsNotMadeLater(RuntimeException reason) {
-        DirectClient client = program();
+        FailingClient client = program();
         Wallet.open(client, disk);
         MacClient alice = new MacClient(client);
         List<MacCoin> coins = alice.coins().join().orThrow();
@@ -188,7 +188,7 @@ class WalletTest {
 
     @Test
     void coinsOfAnEscrowThatWasNeverAskedForAreFree() {
-        DirectClient client = program();
+        FailingClient client = program();
         MacClient alice = new MacClient(client);
         List<MacCoin> coins = alice.coins().join().orThrow();
         client.refusal = Optional.of(new GroupStoppedException("three replicas have stopped"));
@@ -208,7 +208,7 @@ class WalletTest {
     @ParameterizedTest
     @MethodSource("theOutcomeIsOpen")
     void aPaymentWhoseOutcomeIsOpenStaysUntilItIsSettled(RuntimeException reason) {
-        DirectClient client = program();
+        FailingClient client = program();
         Wallet.open(client, disk);
         MacClient alice = new MacClient(client);
         MacCoin coin = alice.coins().join().orThrow().get(0);
@@ -229,7 +229,7 @@ class WalletTest {
     /** The ledger knows what became of it. */
     @Test
     void aPaymentThatWasExecutedIsOverThoughItsResultIsForgotten() {
-        DirectClient client = program();
+        FailingClient client = program();
         MacClient alice = new MacClient(client);
         MacCoin coin = alice.coins().join().orThrow().get(0);
         client.loss = Optional.of(new ResultForgottenException(new OperationId(ALICE.id(), 1), false));
@@ -242,7 +242,7 @@ class WalletTest {
     /** Then it cannot be promised that the payment is never made. */
     @Test
     void aPaymentThatCannotBeTakenBackIsNotReportedAsNeverSent() {
-        DirectClient client = program();
+        FailingClient client = program();
         Wallet.open(client, disk);
         MacClient alice = new MacClient(client);
         MacCoin coin = alice.coins().join().orThrow().get(0);
@@ -255,7 +255,7 @@ class WalletTest {
 
     @Test
     void aPaymentOutlivesACrashInAFolder(@TempDir Path folder) throws IOException {
-        DirectClient client = program();
+        FailingClient client = program();
         try (ClientFolder memory = ClientFolder.in(folder)) {
             Wallet.open(client, memory);
             MacCoin coin = new MacClient(client).coins().join().orThrow().get(0);
@@ -275,7 +275,7 @@ class WalletTest {
     /** An embedded group starts with new coins each time. The old payment would be made again with them. */
     @Test
     void aFolderOfAnotherGroupIsRefusedAndKept(@TempDir Path folder) throws IOException {
-        DirectClient client = program();
+        FailingClient client = program();
         client.groupId = Digest.of(ByteString.copyFromUtf8("the group before"));
         try (ClientFolder memory = ClientFolder.in(folder)) {
             Wallet.open(client, memory).sign(Ledger.TAG, List.of(new CoinId(1)), payBob());
@@ -284,7 +284,7 @@ class WalletTest {
         try (ClientFolder memory = ClientFolder.in(folder)) {
             assertRefused(restarted, memory);
             assertEquals(List.of(), new MacClient(restarted).settle().join().orThrow());
-            DirectClient again = program();
+            FailingClient again = program();
             again.groupId = client.groupId;
             assertEquals(1, Wallet.open(again, memory).unanswered(Ledger.TAG).size());
         }
@@ -295,19 +295,19 @@ class WalletTest {
     @Test
     void aMemoryOfAnotherClientIsRefused() {
         Wallet.open(program(), disk).sign(Ledger.TAG, List.of(new CoinId(1)), payBob());
-        assertRefused(new DirectClient(cast.harness, CAROL), disk);
+        assertRefused(new FailingClient(cast.harness, CAROL), disk);
     }
 
     /** Also if all that it says is that nothing is left to send. */
     @Test
     void aMemoryWithoutPaymentsBelongsToItsGroupToo() {
-        DirectClient client = program();
+        FailingClient client = program();
         Wallet.open(client, disk);
         MacCoin coin = new MacClient(client).coins().join().orThrow().get(0);
         client.refusal = Optional.of(new NotSentException("no room"));
         assertThrows(NotSentException.class, () -> coin.move(BOB.id()));
         disk.replace(List.of(disk.entries.get(1)));
-        DirectClient other = program();
+        FailingClient other = program();
         other.groupId = Digest.ZERO;
         assertRefused(other, disk);
         assertEquals(0, Wallet.open(program(), disk).unanswered(Ledger.TAG).size());
@@ -319,16 +319,16 @@ class WalletTest {
 
     private static void assertRefused(Client client, ClientMemory memory) {
         RuntimeException refusal = assertThrows(IllegalStateException.class, () -> Wallet.open(client, memory));
-        assertTrue(refusal.toString().contains("open the purse with another folder"), refusal::toString);
+        assertTrue(refusal.toString().contains("open the wallet with another folder"), refusal::toString);
     }
 
     @Test
     void whatWasAnsweredIsForgottenInTime() {
-        Wallet purse = Wallet.open(program(), disk);
-        purse.sign(Ledger.TAG, List.of(new CoinId(9)), LedgerCommands.transfer(List.of(spend(9, 0, BOB))));
+        Wallet wallet = Wallet.open(program(), disk);
+        wallet.sign(Ledger.TAG, List.of(new CoinId(9)), LedgerCommands.transfer(List.of(spend(9, 0, BOB))));
         ByteString payment = LedgerCommands.transfer(List.of(spend(1, 0, BOB)));
         for (int i = 0; i < 30_000; i++) {
-            purse.answered(purse.sign(Ledger.TAG, List.of(new CoinId(1)), payment));
+            wallet.answered(wallet.sign(Ledger.TAG, List.of(new CoinId(1)), payment));
         }
         long bytes = disk.entries.stream().mapToLong(ByteString::size).sum();
         assertTrue(bytes < 2 << 20, () -> bytes + " bytes");
@@ -337,7 +337,7 @@ class WalletTest {
     }
 
     @Test
-    void aPurseIsOpenedBeforeItIsUsed() {
+    void aWalletIsOpenedBeforeItIsUsed() {
         Client client = program();
         Wallet.of(client);
         assertThrows(IllegalStateException.class, () -> Wallet.open(client, disk));

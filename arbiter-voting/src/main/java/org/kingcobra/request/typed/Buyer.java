@@ -34,7 +34,7 @@ import org.kingcobra.request.internal.Poller;
 /** Chooses an offer and coins, places an order, and waits for its end. */
 final class Buyer {
     private final MarketClient market;
-    private final MacClient wallet;
+    private final MacClient money;
     private final Poller poller;
 
     /** A random node keeps apart the message ids of several programs with one key. */
@@ -47,7 +47,7 @@ final class Buyer {
 
     Buyer(Client client, Poller poller) {
         market = new MarketClient(client);
-        wallet = new MacClient(client);
+        money = new MacClient(client);
         this.poller = poller;
     }
 
@@ -103,7 +103,7 @@ final class Buyer {
         }
         CompletableFuture<Void> turn = new CompletableFuture<>();
         return enqueue(turn)
-                .thenCompose(unused -> wallet.coins())
+                .thenCompose(unused -> money.coins())
                 .thenCompose(coins -> !coins.isDone()
                         ? CompletableFuture.completedFuture(Answer.<T>refused(coins.status(), coins.explanation()))
                         : ExactCoins.exactly(price, coins.orThrow(), MacCoin::denomination)

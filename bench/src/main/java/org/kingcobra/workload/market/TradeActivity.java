@@ -67,8 +67,8 @@ final class TradeActivity implements Activity {
         });
         market.onReplies(this::inspect);
         place.expect(market.settle()
-                .thenAccept(settled ->
-                        settled.forEach(one -> one.answer().value().ifPresent(request -> bought.add(request.id())))));
+                .thenAccept(settled -> settled.orThrow()
+                        .forEach(one -> one.answer().value().ifPresent(request -> bought.add(request.id())))));
     }
 
     @Override

@@ -52,9 +52,9 @@ record Channel(FusionConfig config, Digest digest, List<Integer> byKey) {
     }
 
     OptionalInt indexOf(ClientId sensor) {
-        int place = Collections.binarySearch(
+        int at = Collections.binarySearch(
                 Lists.transform(byKey, index -> config.sensor(index).id()), sensor);
-        return place < 0 ? OptionalInt.empty() : OptionalInt.of(byKey.get(place));
+        return at < 0 ? OptionalInt.empty() : OptionalInt.of(byKey.get(at));
     }
 
     /** Refuses the request unless the client is a sensor of this channel. */

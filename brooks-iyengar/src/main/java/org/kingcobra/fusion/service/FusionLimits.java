@@ -12,7 +12,7 @@ final class FusionLimits {
      * Places for channels: 256 in all, 32 an owner. A channel that nobody uses for 30 days lapses; after one day without use its place may
      * go to another owner with as much at stake.
      */
-    static final Leases.Terms PLACES = new Leases.Terms(256, 32, 30 * DAY_MICROS, DAY_MICROS);
+    static final Leases.Terms CHANNEL_LEASES = new Leases.Terms(256, 32, 30 * DAY_MICROS, DAY_MICROS);
 
     static final int SENSORS_PER_CHANNEL_MAX = 1_024;
     static final int NAME_LENGTH_MAX = 64;

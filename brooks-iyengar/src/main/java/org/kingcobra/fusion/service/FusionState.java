@@ -69,10 +69,11 @@ final class FusionState {
         readings = service.map("open-readings", ReadingKey.class, KeptReading.class);
         results = service.map("results", RoundKey.class, KeptRound.class);
         book = new EvidenceBook(service);
-        channels = service.leasedMap("channels", String.class, Channel.class, FusionLimits.PLACES, (removed, call) -> {
-            removeContents(removed.value(), call);
-            call.publish(ChannelRemoved.subject(removed.owner()), new ChannelRemoved(removed.key()));
-        });
+        channels = service.leasedMap(
+                "channels", String.class, Channel.class, FusionLimits.CHANNEL_LEASES, (removed, call) -> {
+                    removeContents(removed.value(), call);
+                    call.publish(ChannelRemoved.subject(removed.owner()), new ChannelRemoved(removed.key()));
+                });
     }
 
     /** Refuses the request unless the channel exists. */

@@ -39,10 +39,10 @@ record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
 
     /** The reading of a sensor, if one counted. */
     Optional<Reading> reading(int sensor) {
-        int place = Collections.binarySearch(Lists.transform(readings, Counted::sensor), sensor);
-        return place < 0
+        int at = Collections.binarySearch(Lists.transform(readings, Counted::sensor), sensor);
+        return at < 0
                 ? Optional.empty()
-                : Optional.of(new Reading(round.round(), readings.get(place).lo, readings.get(place).hi));
+                : Optional.of(new Reading(round.round(), readings.get(at).lo, readings.get(at).hi));
     }
 
     /** With its regions, which are found anew. */

@@ -89,7 +89,7 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
                 .reduce(Rational.ZERO, Rational::plus);
     }
 
-    private static void checkPositive(String what, Rational number) {
-        checkArgument(number.signum() > 0, "expected a positive %s, got %s", what, number);
+    private static void checkPositive(String label, Rational number) {
+        checkArgument(number.signum() > 0, "expected a positive %s, got %s", label, number);
     }
 }

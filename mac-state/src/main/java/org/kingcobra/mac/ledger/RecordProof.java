@@ -71,10 +71,10 @@ public record RecordProof(
     private boolean leadsToPeak(Digest leaf, MerkleHashing hashing) {
         long leaves = count / BLOCK_RECORDS;
         Digest node = hashing.climb(leaf, index / BLOCK_RECORDS, path);
-        long place = (index / BLOCK_RECORDS) >> path.size();
+        long at = (index / BLOCK_RECORDS) >> path.size();
         long row = path.size() < Long.SIZE ? leaves >> path.size() : 0;
         // a peak is the last node of an odd row, and comes after those of larger trees
-        boolean isPeak = (row & 1) == 1 && place == row - 1;
+        boolean isPeak = (row & 1) == 1 && at == row - 1;
         return isPeak
                 && peaks.size() == Long.bitCount(leaves)
                 && peaks.get(Long.bitCount(row) - 1).equals(node);

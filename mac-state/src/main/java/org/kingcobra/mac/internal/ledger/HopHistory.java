@@ -52,7 +52,7 @@ public final class HopHistory {
     }
 
     /** Hops that can still be appended. */
-    public long room() {
+    public long remaining() {
         return HOPS_MAX - log.size();
     }
 

@@ -16,10 +16,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** A client of the harness's one replica, in the calling thread. */
-public final class DirectClient implements Client {
-    private final ServiceHarness harness;
-    private final Identity identity;
+/** A client of the harness whose next command can be made to fail. */
+final class FailingClient implements Client {
+    private final Client client;
 
     /** Another one stands for a group that was founded anew. */
     Digest groupId = ServiceHarness.groupId();
@@ -28,14 +27,13 @@ public final class DirectClient implements Client {
     /** What the next command meets later: it is lost. */
     Optional<RuntimeException> loss = Optional.empty();
 
-    public DirectClient(ServiceHarness harness, Identity identity) {
-        this.harness = harness;
-        this.identity = identity;
+    FailingClient(ServiceHarness harness, Identity identity) {
+        client = harness.client(identity);
     }
 
     @Override
     public ClientId id() {
-        return identity.id();
+        return client.id();
     }
 
     @Override
@@ -52,29 +50,27 @@ public final class DirectClient implements Client {
             throw refused;
         }
         loss = Optional.empty();
-        return lost != null
-                ? CompletableFuture.failedFuture(lost)
-                : CompletableFuture.completedFuture(harness.execute(identity, service, payload));
+        return lost != null ? CompletableFuture.failedFuture(lost) : client.submit(service, payload);
     }
 
     @Override
     public Reply execute(int service, ByteString payload) {
-        return harness.execute(identity, service, payload);
+        return client.execute(service, payload);
     }
 
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        return submit(CoreCommands.TAG, CoreCommands.read(service, query));
+        return client.submitRead(service, query);
     }
 
     @Override
     public CompletableFuture<Reply> retry(OperationId operation) {
-        throw new UnsupportedOperationException("the harness answers at once");
+        return client.retry(operation);
     }
 
     @Override
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        throw new UnsupportedOperationException("the harness keeps its events");
+        return client.subscribe(topic, listener);
     }
 
     @Override
@@ -83,5 +79,7 @@ public final class DirectClient implements Client {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        client.close();
+    }
 }
