@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.advice.SeedFlow.Edge;
 
 /**
- * The merit of members who cite each other, as one reader sees it from seeds of their choice. docs/advice.md explains the method.
+ * The merit of members who cite each other, as one reader sees it from the reader's own seeds. docs/advice.md explains the method.
  *
  * <ol>
  *   <li>A citation's capacity is its absolute rating, halved for each full 30 days of its age.
@@ -143,7 +143,7 @@ public final class Merit<M> {
         return new Merit<>(citations, seeds, nowMillis);
     }
 
-    /** The seeds, then all who cite or are cited, in the order of their first appearance. */
+    /** The seeds, then all other members of the citations, in the order of their first appearance. */
     public List<M> members() {
         return members;
     }

@@ -16,7 +16,7 @@ import org.kingcobra.court.CourtCommands.TurnDue;
 
 /** The open cases, with the deadline of each and the keys that it waits for. */
 final class CaseList {
-    /** The timer of a phase. */
+    /** The timer that ends a phase. */
     record PhaseEnd(long caseNumber) {}
 
     private record Turn(ClientId key, long caseNumber) {}

@@ -40,7 +40,10 @@ import org.kingcobra.request.RequestService.MarketCourt;
  * </ol>
  */
 public final class Court implements StandingRegistry, MarketCourt {
-    /** The court stands above the ledger, fusion and the market, so it hears their events. */
+    /**
+     * The court's tag. It is higher than those of the ledger, fusion and the market, so the court receives their
+     * events.
+     */
     public static final int TAG = 5;
 
     public static final String NAME = "court";
@@ -110,7 +113,7 @@ public final class Court implements StandingRegistry, MarketCourt {
                         .toList());
     }
 
-    /** Where every replica of a group mounts its court. */
+    /** Returns the mount of a court. All replicas of a group need the same rules. */
     public static Mount mount(CourtRules rules) {
         return mount(rules, Capacity.USUAL);
     }
@@ -182,7 +185,7 @@ public final class Court implements StandingRegistry, MarketCourt {
         return availabilities.routingWeight(seller);
     }
 
-    /** The record of any key. */
+    /** The record of a key, which need not be a member. */
     public MemberRecord record(ClientId key) {
         return new MemberRecord(
                 key,

@@ -15,7 +15,8 @@ import org.kingcobra.request.RequestId;
  *
  * @param request the disputed request; empty for a service's question
  * @param deadline when the phase ends at the latest, in agreed time
- * @param lot what seeds the draw, as far as it is known: the buyer's commitment, the seller's nonce, the buyer's nonce
+ * @param lot the inputs of the draw's seed, as far as they are known: the buyer's commitment, the seller's nonce, the
+ *     buyer's nonce
  * @param panels none before the draw, and two during an appeal
  */
 public record CourtCase(
@@ -93,7 +94,9 @@ public record CourtCase(
                 panels);
     }
 
-    /** @param round the panel's place, which is at most one after the last */
+    /**
+     * @param round the panel's index, which is at most one after the last
+     */
     CourtCase withPanel(int round, Panel panel) {
         return new CourtCase(
                 number,

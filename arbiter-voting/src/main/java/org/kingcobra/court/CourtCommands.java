@@ -39,7 +39,7 @@ public final class CourtCommands {
     /** The authority takes a key off the roll. Its seats on sitting panels stay. */
     public record Dismiss(ClientId arbiter) implements Command<Done> {}
 
-    /** An arbiter shows that it runs. */
+    /** An arbiter reports that it is running. */
     public record Attend() implements Command<Done> {}
 
     /** The authority ends a sentence. The rest of a forfeited bond goes back to the member, and the reason is recorded. */

@@ -2,46 +2,59 @@ package org.kingcobra.court;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-/** How much the court keeps. All of it together takes about 800 MB of heap at the most. */
+/** The limits of the court's state, which together bound it to about 800 MB of heap. */
 public final class CourtLimits {
-    /** Beyond, nobody can join. The authority can enrol {@link #ARBITERS} more, so bonds cannot keep arbiters out. */
+    /**
+     * The most members that can join. The authority can enrol {@link #ARBITERS} more, so bonds cannot keep arbiters
+     * out.
+     */
     public static final int MEMBERS = 4_096;
 
+    /** The most arbiters on the roll. */
     public static final int ARBITERS = 512;
 
-    /** Open cases and trades within their dispute window. Beyond, the market refuses disputable requests. */
+    /**
+     * The most open cases and trades within their dispute window. At the limit, the market refuses disputable requests.
+     */
     public static final int TRADES_AND_CASES = 16_384;
 
     /** A seller may have this many open requests and unobserved trades, however full the court is. */
     public static final int TRADES_OF_EACH_SELLER = 4;
 
-    /** Open questions of services. Disputes do not count. */
+    /** The most open questions of services. Disputes do not count. */
     public static final int QUESTIONS = 2_048;
 
-    /** Trades of one seller that are not observed yet. Beyond, the market takes no disputable request for that seller. */
+    /**
+     * The most unobserved trades of one seller. At the limit, the market takes no disputable request for that seller.
+     */
     public static final int UNOBSERVED_PER_SELLER = 2_048;
 
+    /** The most unobserved trades of all sellers. */
     public static final int UNOBSERVED = 262_144;
 
-    /** Scores above 0. Beyond, the score that has not changed for the longest time is forgotten. */
+    /** The most scores above 0. At the limit, the score that has not changed for the longest time is forgotten. */
     public static final int SCORES = 65_536;
 
-    /** The newest verdicts by proof or alarm against members. */
+    /** How many verdicts by proof or alarm against members are kept. */
     public static final int CONVICTIONS = 4_096;
 
-    /** The same against other keys, which cost nothing. The sentence of such a key ends when its verdict is forgotten. */
+    /**
+     * How many such verdicts against other keys are kept. The sentence of such a key ends when its verdict is
+     * forgotten.
+     */
     public static final int CONVICTIONS_OF_STRANGERS = 1_024;
 
-    /** The newest verdicts of cases. */
+    /** How many verdicts of cases are kept. */
     public static final int DECISIONS = 4_096;
 
+    /** How many records of lifted sentences are kept. */
     public static final int LIFTS = 1_024;
     public static final int CITATIONS_PER_MEMBER = 128;
 
-    /** The prices of one type that a day's notes compare. */
+    /** The most prices of one type that a day's notes compare. */
     public static final int PRICES_PER_TYPE = 512;
 
-    /** The same of all types. It also bounds the day's overpaid purchases among members. */
+    /** The most such prices of all types. It also bounds the day's overpaid purchases among members. */
     public static final int PRICES = 16_384;
 
     public static final int NOTES_PER_MEMBER = 8;
@@ -52,13 +65,13 @@ public final class CourtLimits {
     public static final int NAME_CHARACTERS = 64;
     public static final int TEXT_CHARACTERS = 512;
 
-    /** Members in one answer. */
+    /** The most members in one answer. */
     public static final int LISTED_MEMBERS = 128;
 
-    /** Cases or verdicts in one answer. */
+    /** The most cases or verdicts in one answer. */
     public static final int LISTED_CASES = 12;
 
-    /** Citations in one answer. */
+    /** The most citations in one answer. */
     public static final int LISTED_CITATIONS = 2_048;
 
     private CourtLimits() {}

@@ -7,14 +7,15 @@ import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * The settings of a court. They are part of the group's configuration, so they are equal on all replicas and never change.
+ * The settings of a court. They are part of the group's configuration, so they are equal on all replicas and never
+ * change.
  *
  * @param authority the key that enrols arbiters and lifts sentences. Sensor alarms count only in its channels
  * @param arbiters the first roll
- * @param bond what a member locks, in the ledger's unit of value
- * @param feePerSeat what a party pays for each seat of a panel
+ * @param bond the amount that a member locks, in the ledger's unit of value
+ * @param feePerSeat the amount that a party pays for each seat of a panel
  * @param responseTime how long a party or a panel has for each step of a case; at most a day
- * @param assumptions behind the stated error of a panel, and the size of an appeal
+ * @param assumptions the model from which the error of a panel and the size of an appeal follow
  */
 public record CourtRules(
         ClientId authority,

@@ -2,6 +2,7 @@ package org.kingcobra.court;
 
 /** Why the court refused a request. A refusal for lack of money has the ledger's name, such as {@code INSUFFICIENT_FUNDS}. */
 public enum CourtStatus {
+    /** Only {@link CourtRules#authority} may send this command. */
     NOT_THE_AUTHORITY,
     /** A client has sent a charge. Only a service may bring one, through {@link Offence}. */
     ONLY_FOR_SERVICES,
@@ -11,7 +12,9 @@ public enum CourtStatus {
     NOT_A_MEMBER,
     /** The key is under a sentence. */
     SUSPENDED,
+    /** The key has no sentence to lift. */
     NOT_SUSPENDED,
+    /** The key is not on the roll. */
     NOT_AN_ARBITER,
     /** The court has as many members, arbiters, cases or unobserved trades as {@link CourtLimits} allows. */
     COURT_FULL,
@@ -25,6 +28,7 @@ public enum CourtStatus {
     WRONG_PHASE,
     /** The nonce or vote is not the one that was sealed. */
     SEAL_MISMATCH,
+    /** No verdict has this number, or it is no longer kept. */
     VERDICT_UNKNOWN,
     CITES_ITSELF,
     /** The member has made as many citations as it may. A rating of 0 withdraws one. */

@@ -47,7 +47,7 @@ final class DisputeWindows {
     /** @param halfTimeMicros the middle of the request's time frame */
     private record Watch(long requestNumber, long halfTimeMicros, boolean isOvertaken) {}
 
-    /** The place of a request in a seller's queue for one type. */
+    /** The position of a request in a seller's queue for one type. */
     private record QueuePlace(ClientId seller, TypeId type, long requestNumber) {
         static QueuePlace of(RequestTerms terms) {
             return new QueuePlace(terms.provider(), terms.type(), terms.number());
@@ -67,7 +67,9 @@ final class DisputeWindows {
     /** The name that the type of each open request had when it was ordered. Its definer may delete or redefine a type. */
     private final ServiceMap<RequestId, String> typeNames;
 
-    /** The tests by an honest seller's share of defects. This cache is no state, because it follows from its keys. */
+    /**
+     * The tests by an honest seller's share of defects. This cache is not replicated, because it follows from its keys.
+     */
     private final Map<Integer, Cusum> tests = new TreeMap<>();
 
     DisputeWindows(

@@ -12,7 +12,11 @@ import org.kingcobra.bft.service.ServiceMap;
 final class Fees {
     private record Payer(long caseNumber, ClientId party) {}
 
-    /** @param credit what the party's bond stands in for */
+    /**
+     * The fees of one party.
+     *
+     * @param credit the amount that the party's bond covers
+     */
     private record Deposit(long paid, long credit) {
         static final Deposit NONE = new Deposit(0, 0);
     }

@@ -6,7 +6,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.request.TypeId;
 
 /**
- * The question of a case, with all that a judge gets to see. Members wrote its texts and bytes, so they are untrusted.
+ * The question of a case, with everything that a judge sees. Members wrote its texts and bytes, so they are untrusted.
  *
  * @param offence {@link #POOR_GOODS}, {@link #DENIAL}, or the name of a service's {@link Offence}
  * @param subject the name of the request type, or the service's question

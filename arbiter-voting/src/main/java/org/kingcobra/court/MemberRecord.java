@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.request.TypeId;
 
 /**
- * All that the court holds on one key. Silence and slowness touch only its availability, never its integrity.
+ * The court's record of one key. Silence and slowness touch only its availability, never its integrity.
  *
  * @param name chosen by the member, so it is untrusted and need not be unique; empty for a key that has not joined
  * @param leavesAt when the bond goes back, if the member has asked to leave
@@ -36,7 +36,7 @@ public record MemberRecord(
     public record Availability(int qosMillionths, Optional<Attendance> attendance) {}
 
     /**
-     * The signs of life of an arbiter.
+     * The recent activity of an arbiter.
      *
      * @param lastSeen when it last voted or sent {@link CourtCommands.Attend}; empty if it never has
      * @param missedPanels how many panels it has failed to vote on since then
@@ -47,6 +47,7 @@ public record MemberRecord(
 
         static final Attendance NEVER = new Attendance(Optional.empty(), 0);
 
+        /** Whether the arbiter has missed a panel, or has not been seen for three hours of agreed time. */
         public boolean isSilent(Instant now) {
             return missedPanels > 0
                     || lastSeen.filter(seen -> seen.plus(SILENCE).isAfter(now)).isEmpty();
@@ -54,7 +55,7 @@ public record MemberRecord(
     }
 
     /**
-     * What is held against a key.
+     * The findings against a key.
      *
      * @param scores its highest scores above 0
      */
@@ -64,7 +65,7 @@ public record MemberRecord(
      * A suspension.
      *
      * @param verdict the number of the verdict that it stands on
-     * @param forfeit what is left of a forfeited bond. It is burnt when the sentence ends
+     * @param forfeit the remainder of a forfeited bond. It is burnt when the sentence ends
      * @param claimable the part of the forfeit that further victims can still get
      */
     public record Sentence(

@@ -29,7 +29,7 @@ final class Members {
 
     private record StoredSentence(Sentence sentence, TimerId end) {}
 
-    /** A key has become a member, or is none any more. The other parts of the court follow it. */
+    /** A key has joined or left. The other parts of the court listen to this event. */
     record MembershipChanged(ClientId key, boolean isMember) {}
 
     private final CourtRules rules;
@@ -154,7 +154,7 @@ final class Members {
                 .ifPresent(before -> roll.put(arbiter, new Attendance(before.lastSeen(), before.missedPanels() + 1)));
     }
 
-    /** Takes up to an amount out of a bond, and returns what it has taken. The coins stay in the treasury. */
+    /** Takes up to an amount out of a bond, and returns the amount taken. The coins stay in the treasury. */
     long take(ClientId key, long amountMax, Invocation call) {
         long taken = Math.min(amountMax, bond(key));
         if (taken > 0) {
@@ -178,7 +178,7 @@ final class Members {
         members.put(key, new Member(member.name, member.bond + change));
     }
 
-    /** Puts a sentence in place of any earlier one. */
+    /** Imposes a sentence, which replaces any earlier one. */
     void impose(ClientId key, Sentence sentence, Invocation call) {
         sentences.get(key).ifPresent(earlier -> call.cancel(earlier.end));
         sentences.put(key, new StoredSentence(sentence, call.at(sentence.until(), new SentenceEnd(key))));
@@ -188,7 +188,7 @@ final class Members {
         treasury.burn(removeSentence(key, call).forfeit(), call);
     }
 
-    /** Ends a sentence early, and gives back what is left of the bond. */
+    /** Ends a sentence early, and restores the remainder of the bond. */
     Sentence lift(ClientId key, Invocation call) {
         call.require(sentences.contains(key), CourtStatus.NOT_SUSPENDED);
         Sentence sentence = removeSentence(key, call);

@@ -14,8 +14,7 @@ import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Invocation;
 
 /**
- * An offence that a typed service names. The service brings it before the court within its own command, in one call. It
- * hears the result with {@code service.on(Verdict.class, ...)}, and asks {@link Invocation#standing} before it serves a key.
+ * An offence that a typed service names. The service brings it before the court within its own command, in one call. It receives the result with {@code service.on(Verdict.class, ...)}, and asks {@link Invocation#standing} before it serves a key.
  *
  * <pre>{@code
  * static final Offence HOARDING = Offence.named("hoarding");
@@ -50,11 +49,15 @@ public record Offence(String name, Cusum test, Duration suspension) {
         return new Offence(name, USUAL_TEST, CourtRules.SUSPENSION);
     }
 
-    /** With another test. Its p0 must bound an honest key's chance of a bad observation, given any history. */
+    /**
+     * The same offence with another test. Its p0 must bound an honest key's chance of a bad observation, given any
+     * history.
+     */
     public Offence withTest(Cusum other) {
         return new Offence(name, other, suspension);
     }
 
+    /** The same offence with another length of suspension, from a millisecond to a year. */
     public Offence withSuspension(Duration other) {
         return new Offence(name, test, other);
     }
@@ -67,7 +70,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
     /**
      * Convicts a key of something that the service has verified. The key is suspended, and its bond is forfeited.
      *
-     * @param subject says what was done, in at most 512 characters. The same subject convicts a key once
+     * @param subject describes the act, in at most 512 characters. The same subject convicts a key once
      * @param evidence lets others check it
      */
     public void prove(Invocation call, ClientId key, String subject, ByteString evidence) {

@@ -66,6 +66,7 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
         return ballots.size();
     }
 
+    /** The ballot of an arbiter, or empty if it has no seat on this panel. */
     public Optional<Ballot> ballot(ClientId arbiter) {
         return ballots.stream().filter(ballot -> ballot.arbiter.equals(arbiter)).findFirst();
     }

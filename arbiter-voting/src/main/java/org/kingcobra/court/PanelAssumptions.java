@@ -7,7 +7,7 @@ import java.math.BigInteger;
 import org.kingcobra.bft.model.Rational;
 
 /**
- * The model behind the stated error of a panel. Corrupt arbiters always vote wrongly. Honest ones all vote, and err
+ * The model that gives the stated error of a panel. Corrupt arbiters always vote wrongly. Honest ones all vote, and err
  * independently of each other. Real judges err on the same items, which can make the true error several times as high.
  *
  * @param corruptPermille the share of the roll that is corrupt, below 500. The count is rounded down

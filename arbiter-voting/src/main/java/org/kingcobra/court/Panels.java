@@ -23,7 +23,7 @@ final class Panels {
     private final PanelAssumptions assumptions;
     private final Members members;
 
-    /** These caches are no state, because they follow from their keys. The limit of the roll bounds them. */
+    /** These caches are not replicated, because they follow from their keys. The limit of the roll bounds them. */
     private final Map<Integer, Integer> appealSeatsByRoll = new TreeMap<>();
 
     private final Table<Integer, Integer, Integer> errorsByRollAndSeats = TreeBasedTable.create();
@@ -42,7 +42,7 @@ final class Panels {
         return appealSeatsByRoll.computeIfAbsent(rollSize(matter), assumptions::appealSeats);
     }
 
-    /** The case with a further panel. A roll that is too small sits whole. */
+    /** The case with a further panel. If the roll is too small, all of it sits. */
     CourtCase draw(CourtCase open, int seats) {
         List<ClientId> roll = members.eligible(open.matter());
         service.spend((long) STEPS_PER_ARBITER * roll.size());

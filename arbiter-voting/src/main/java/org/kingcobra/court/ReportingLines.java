@@ -45,7 +45,10 @@ final class ReportingLines {
         service.on(Verdict.class, this::report);
     }
 
-    /** A newcomer takes the last position. The last member takes that of one who has left, so that few parents change. */
+    /**
+     * A newcomer takes the last position. The last member takes that of a member that has left, so that few parents
+     * change.
+     */
     private void changed(Members.MembershipChanged change, Invocation call) {
         List<ClientId> keys = new ArrayList<>(ranking.get().keys);
         if (change.isMember()) {

@@ -63,7 +63,7 @@ final class Scores {
 
     private record MoreObservations(ScoreKey score) {}
 
-    /** Hears that a test has reached its threshold. The score begins at 0 again. */
+    /** Is called when a test reaches its threshold. The score then restarts at 0. */
     interface AlarmListener {
         void alarm(ScoreKey score, Verdict.Alarm alarm, Invocation call);
     }
@@ -73,7 +73,7 @@ final class Scores {
     /** A score of 0 without pending observations is not stored. */
     private final ServiceMap<ScoreKey, ScoreState> scores;
 
-    /** The observations that the test has not taken yet, but for the good ones. Those are the gaps. */
+    /** The observations that the test has not taken yet, except the good ones. Those are the gaps. */
     private final ServiceMap<Position, Observation> queued;
 
     private final ServiceMap<ClientId, Integer> queuedCounts;

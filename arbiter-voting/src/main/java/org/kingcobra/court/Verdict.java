@@ -31,16 +31,16 @@ public record Verdict(
     /** A sensor keeps missing the agreed region in a channel of the authority. */
     public static final String FALSE_READINGS = "false readings";
 
-    /** Why the court has found as it did. */
+    /** The reason for a verdict. */
     public sealed interface Ground permits Proof, Alarm, Decision {}
 
     /**
      * Code has verified the offence. The accused is suspended, and loses the bond.
      *
-     * @param subject what the proof is about, such as a coin. One subject convicts once
-     * @param evidence what was verified, or its SHA-256 if it exceeds {@link CourtLimits#EVIDENCE_BYTES}
+     * @param subject the subject of the proof, such as a coin. One subject convicts once
+     * @param evidence the verified bytes, or its SHA-256 if it exceeds {@link CourtLimits#EVIDENCE_BYTES}
      * @param forfeited the bond that this verdict takes
-     * @param compensation what the victim gets of that bond, or of one that was forfeited before. All victims together
+     * @param compensation the victim's share of that bond, or of one that was forfeited before. All victims together
      *     get at most half
      */
     public record Proof(String subject, ByteString evidence, long forfeited, long compensation) implements Ground {}
@@ -49,7 +49,7 @@ public record Verdict(
      * A sequential test has reached its threshold. The accused is suspended, and the bond stays locked.
      *
      * @param thresholdBits an honest key raises this alarm at most once in 2 to this power observations, on average
-     * @param observed what the test has seen, for people
+     * @param observed a description of the observations, for people
      */
     public record Alarm(int thresholdBits, String observed) implements Ground {}
 
@@ -74,18 +74,22 @@ public record Verdict(
         CONCEDED,
         /** The seller has missed its deadline. That is observed only if it served a newer request meanwhile. */
         DEFAULTED,
+        /** A majority of the seats has upheld the claim. */
         UPHELD,
+        /** A majority of the seats has rejected the claim. */
         REJECTED,
         /** The buyer has not revealed its nonce. */
         ABANDONED,
         /** Neither side has a majority of the seats. The fees go back, the seller is paid, and nothing is observed. */
         UNDECIDED;
 
+        /** Whether the claimant has won. */
         public boolean isForClaimant() {
             return this == CONCEDED || this == DEFAULTED || this == UPHELD;
         }
     }
 
+    /** The strength of the evidence, which follows from the {@link #ground}. */
     public EvidenceClass evidenceClass() {
         if (ground instanceof Proof) {
             return EvidenceClass.PROOF;
@@ -139,7 +143,7 @@ public record Verdict(
                 + decision.assumptions + ".";
     }
 
-    /** Three digits, rounded up. */
+    /** Formats a share as a percentage with three digits, rounded up. */
     static String percent(long millionths) {
         return BigDecimal.valueOf(millionths, 4)
                         .round(new MathContext(3, RoundingMode.UP))

@@ -12,11 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The contents of a file of the old persisted queue: fixed records of 256 bytes, text up to the first NUL and any bytes that were in
- * memory after it. The rest is never copied. Each request and each reply of an id is applied once, at its first record; every other one is reported.
+ * The contents of a legacy queue file. It has fixed records of 256 bytes: text up to the first NUL, then leftover
+ * memory, which is never copied. Each request and each reply is applied once, at the first record with its id. Later
+ * ones are reported as duplicates.
  *
  * @param applied the first message of each id, in order of the file
- * @param garbageTails records with something after the NUL
+ * @param garbageTails the number of records with non-zero bytes after the NUL
+ * @param records the number of records in the file
+ * @param replies the number of replies, including duplicates
  */
 public record LegacyImport(
         int records,
@@ -33,11 +36,15 @@ public record LegacyImport(
      * A record whose name an earlier record had.
      *
      * @param record counted from 0
-     * @param sameContent whether it says the same as the one that was applied
+     * @param sameContent whether it equals the message that was applied
      */
     public record Duplicate(int record, LegacyMessage.Name name, boolean sameContent) {}
 
-    /** A record in which no message stands. */
+    /**
+     * A record that holds no valid message.
+     *
+     * @param expected the reason, for people
+     */
     public record Malformed(int record, String expected) {}
 
     public LegacyImport {
@@ -83,7 +90,7 @@ public record LegacyImport(
         return ByteString.copyFrom(clean);
     }
 
-    /** How often a message of this name stands in the file. */
+    /** How often a message with this name occurs in the file. */
     public long occurrences(LegacyMessage.Name name) {
         long first =
                 applied.stream().filter(message -> message.name().equals(name)).count();
@@ -155,16 +162,17 @@ public record LegacyImport(
      * {@code #}, and {@code REPLY#<hex>#<t1>:<t2> :--- <body>}.
      */
     public record LegacyMessage(MessageHeader.Kind kind, LegacyId id, String body) {
-        /** A reply has the id of its request. */
+        /** Identifies a message. A reply has the id of its request, so the kind is part of the name. */
         public record Name(MessageHeader.Kind kind, LegacyId id) {}
 
-        /** Where the third separator is missing, body digits are read as the stamp's: the form does not tell them apart. */
+        /** Where the third separator is missing, body digits are read as the stamp's: the format is ambiguous there. */
         private static final Pattern FORM = Pattern.compile(
                 "(?<kind>REQUEST|REPLY)#(?<hex>[0-9a-fA-F]+)#(?<stamp>\\d+:\\d++)(?:#| :--- )?(?<body>.*)",
                 Pattern.DOTALL);
 
         private static final Pattern END = Pattern.compile("( \\$\\$)?\\n?\\z");
 
+        /** Parses a message, or returns empty if the text has another form. */
         public static Optional<LegacyMessage> parse(String text) {
             Matcher parts = FORM.matcher(text);
             if (!parts.matches()) {
@@ -181,8 +189,8 @@ public record LegacyImport(
         }
 
         /**
-         * What stood for an id in the design notes' first code: hexadecimal digits and two clock readings, all opaque. The digits are no
-         * address, the readings may count since boot, and one id can occur many times (trap T-4).
+         * The id of a legacy message: hexadecimal digits and two clock readings, all opaque. The digits are not an
+         * address, the readings may count from boot, and one id can occur many times.
          */
         public record LegacyId(String hex, String stamp) implements Comparable<LegacyId> {
             @Override

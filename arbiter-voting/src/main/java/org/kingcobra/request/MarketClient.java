@@ -61,15 +61,17 @@ public final class MarketClient {
         return client.submit(new DefineType(type, name, Optional.empty()));
     }
 
+    /** Deletes a type that this client has defined. It is refused while somebody offers the type. */
     public CompletableFuture<Answer<Done>> deleteType(TypeId type) {
         return client.submit(new DeleteType(type));
     }
 
-    /** Offers a type without a schema, or changes the offer. A time frame of 0 is none. */
+    /** Offers a type without a schema, or changes the offer. A time frame of 0 stands for the longest one. */
     public CompletableFuture<Answer<Done>> offer(TypeId type, String name, long price, long timeFrameMicros) {
         return client.submit(new RegisterOffer(type, name, price, timeFrameMicros, Optional.empty()));
     }
 
+    /** Ends this client's offer of a type. Its open requests stay open. */
     public CompletableFuture<Answer<Done>> withdrawOffer(TypeId type) {
         return client.submit(new WithdrawOffer(type));
     }
@@ -113,14 +115,21 @@ public final class MarketClient {
         return wallet.settle(client, PurchaseOrder.class, Settled::new).thenApply(Answer::done);
     }
 
+    /**
+     * Delivers the goods for a request and collects the price, both or neither.
+     *
+     * @param charge must equal the agreed price
+     */
     public CompletableFuture<Answer<ServiceRequest>> reply(RequestId request, long charge, ByteString goods) {
         return client.submit(new ReplyToRequest(request, charge, goods));
     }
 
+    /** Ends a request that this client will not serve. The buyer gets the reason and a refund. */
     public CompletableFuture<Answer<ServiceRequest>> decline(RequestId request, String reason) {
         return client.submit(new DeclineRequest(request, reason));
     }
 
+    /** Reads a request that is open or still remembered. */
     public CompletableFuture<Answer<ServiceRequest>> lookUp(RequestId request) {
         return client.submit(new LookUpRequest(request));
     }
@@ -130,30 +139,32 @@ public final class MarketClient {
         return client.submit(new ListOpenRequests(type, id()));
     }
 
-    /** Answers with the suggestion's number. */
+    /** Makes a suggestion, and answers with its number. */
     public CompletableFuture<Answer<Long>> suggest(String text) {
         return client.submit(new MakeSuggestion(text));
     }
 
+    /** Accepts or declines a suggestion. Only the market's authority may do this. */
     public CompletableFuture<Answer<Done>> decide(long suggestion, boolean accept, String reason) {
         return client.submit(new DecideSuggestion(suggestion, accept, reason));
     }
 
+    /** Reads at most {@link MarketLimits#LISTED_SUGGESTIONS} suggestions, from a number upwards. */
     public CompletableFuture<Answer<List<Suggestion>>> suggestions(long fromNumber) {
         return client.submit(new ListSuggestions(fromNumber));
     }
 
-    /** Hears every new request of a type, for any provider, as {@link Client#subscribe} says. */
+    /** Subscribes to every new request of a type, for any provider. See {@link Client#subscribe}. */
     public Client.Subscription onRequests(TypeId type, Consumer<ServiceRequest> listener) {
         return client.on(RequestOpened.class, MarketEvents.subject(type), event -> listener.accept(event.request()));
     }
 
-    /** Hears the end of each of this client's requests, with or without a reply. */
+    /** Subscribes to the end of each of this client's requests, with or without a reply. */
     public Client.Subscription onReplies(Consumer<ServiceRequest> listener) {
         return client.on(RequestClosed.class, MarketEvents.subject(id()), event -> listener.accept(event.request()));
     }
 
-    /** Hears which of this client's entries have lapsed or were displaced. */
+    /** Subscribes to the removal of this client's entries that have lapsed or were displaced. */
     public Client.Subscription onRemovals(Consumer<Removal> listener) {
         return client.on(Removal.class, MarketEvents.subject(id()), listener);
     }

@@ -14,9 +14,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.MarketEvents.TopicMessage;
 
 /**
- * The market's commands, queries and answers, beside {@link PurchaseOrder} . Send them with
- * {@link Client#call} or through a {@link MarketClient}. A constructor throws an {@link IllegalArgumentException} for an
- * argument outside the {@link MarketLimits}.
+ * The market's commands, queries and answers, beside {@link PurchaseOrder}. Send them with {@link Client#call} or
+ * through a {@link MarketClient}. A constructor throws an {@link IllegalArgumentException} for an argument outside the
+ * {@link MarketLimits}.
  */
 public final class MarketCommands {
     private MarketCommands() {}
@@ -28,7 +28,7 @@ public final class MarketCommands {
             MarketArguments.name("type", name);
         }
 
-        /** With {@link TypeTerms#NONE}. */
+        /** Defines a type with {@link TypeTerms#NONE}. */
         public DefineType(TypeId type, String name, Optional<Digest> schema) {
             this(type, name, schema, TypeTerms.NONE);
         }
@@ -43,7 +43,7 @@ public final class MarketCommands {
     /**
      * Offers a service, or changes the client's offer. Open requests keep their price.
      *
-     * @param timeFrameMicros how long the provider may take; 0 is without a time frame
+     * @param timeFrameMicros how long the provider may take; 0 stands for the longest time frame
      */
     public record RegisterOffer(TypeId type, String name, long price, long timeFrameMicros, Optional<Digest> schema)
             implements Command<Done> {
@@ -196,7 +196,7 @@ public final class MarketCommands {
         }
     }
 
-    /** Accepts or declines a suggestion for good. Only the authority may send it. */
+    /** Accepts or declines a suggestion permanently. Only the authority may send it. */
     public record DecideSuggestion(long number, boolean accept, String reason) implements Command<Done> {
         public DecideSuggestion {
             MarketArguments.number("suggestion", number);
@@ -223,10 +223,10 @@ public final class MarketCommands {
     }
 
     /**
-     * Something in a queue.
+     * An item of a queue.
      *
-     * @param number counted within the queue from 1: the order in which items came
-     * @param deliveries how often it was claimed; above 1, somebody claimed it and did not acknowledge
+     * @param number its position in the order of arrival, from 1
+     * @param deliveries how often it was claimed; above 1, an earlier claim was not acknowledged
      */
     public record QueueItem(long number, ClientId publisher, int deliveries, ByteString body) {
         public QueueItem {
@@ -240,9 +240,13 @@ public final class MarketCommands {
         }
     }
 
-    /** An enhancement that somebody asks for and a human decides on (M-REQ-09): open, then accepted or declined for good. */
+    /**
+     * A proposal that a person decides on. It is open at first, and then permanently accepted or declined.
+     *
+     * @param reason the reason for the decision; empty while it is open
+     */
     public record Suggestion(long number, ClientId author, String text, State state, String reason) {
-        /** Where a suggestion stands. */
+        /** The state of a suggestion. */
         public enum State {
             OPEN,
             ACCEPTED,

@@ -6,7 +6,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 
-/** The events that the market publishes beside {@link TopicMessage} and {@link Removal}, and the subjects of all four. */
+/** The events that the market publishes to clients. */
 public final class MarketEvents {
     private MarketEvents() {}
 
@@ -30,10 +30,10 @@ public final class MarketEvents {
     }
 
     /**
-     * One message of a topic.
+     * One message of a topic, which is also the event's subject.
      *
      * @param number counted within the topic from 1, without a gap
-     * @param source who published it by which operation; the operations of one instance rise within a topic
+     * @param source the operation that published it; the operation numbers of one instance rise within a topic
      */
     public record TopicMessage(long number, OperationId source, ByteString body) {
         public TopicMessage {
@@ -43,10 +43,11 @@ public final class MarketEvents {
     }
 
     /**
-     * Something that the market keeps no longer although its owner did not ask for that: nobody had used it for long, or all places were
-     * taken and its place went to a client with more at stake.
+     * The market has removed an entry without its owner's request. Either it was idle for too long, or a client with
+     * more at stake displaced it from a full table. The subject is the owner.
      *
-     * @param name of a topic, a queue or a subscription's topic; the number of a type or a suggestion; an offer's type
+     * @param name the name of a topic or queue, the topic of a subscription, the number of a type or suggestion, or the
+     *     type of an offer
      */
     public record Removal(Kind kind, String name, ClientId owner) {
         /** The kind of thing that was removed. */

@@ -12,11 +12,11 @@ public enum MarketStatus {
     /** The group has not agreed on a time yet, and the command starts a deadline. */
     AGREED_TIME_UNKNOWN,
 
-    /** The same buyer published something else under this message id. */
+    /** The same buyer has published another order under this message id. */
     REQUEST_ID_ALREADY_USED,
     /**
-     * The message id is not above those that the market has already forgotten: whether it was used can no longer be told. The explanation is the
-     * boot epoch after which the node begins its next boot, whose ids are new ({@link MessageIds}).
+     * The message id is not above those that the market has forgotten, so it may have been used. The explanation is a
+     * boot epoch. The node must begin a boot after it, whose ids are new ({@link MessageIds}).
      */
     REQUEST_ID_TOO_OLD,
     /** The message id names a boot that lies in the future, by agreed time. The explanation is the latest boot epoch that is accepted now. */
@@ -29,15 +29,16 @@ public enum MarketStatus {
     SCHEMA_MISMATCH,
     /** The offer is above the highest price that the type allows. */
     PRICE_ABOVE_THE_LIMIT,
-    /** The provider named, or anybody if none was, does not offer this type. */
+    /** The chosen provider does not offer this type. If the order names none, no provider matches it. */
     NOT_OFFERED,
     /** The provider is under a sentence, is leaving, or has no full bond. */
     PROVIDER_OUT_OF_SERVICE,
     BUYER_IS_THE_PROVIDER,
-    /** The buyer pays another price than the provider's quote. */
+    /** The order's price differs from the provider's quote. */
     PRICE_IS_NOT_THE_QUOTE,
     /** The buyer allows less time than the provider's offer takes. */
     TIME_FRAME_TOO_SHORT,
+    /** The provider has too many open requests or unsettled trades. Order again later. */
     PROVIDER_BUSY,
 
     /** No such request is remembered. */
@@ -46,48 +47,52 @@ public enum MarketStatus {
     /** The provider has replied to the request, or declined it. */
     ALREADY_REPLIED,
     DEADLINE_PASSED,
-    /** Nothing is paid, the request stays open. */
+    /** The charge exceeds the agreed price. Nothing is paid, and the request stays open. */
     CHARGE_ABOVE_THE_PRICE_AGREED,
+    /** The charge is less than the agreed price. Nothing is paid, and the request stays open. */
     CHARGE_BELOW_THE_PRICE_AGREED,
 
     TOPIC_UNKNOWN,
     TOPIC_ALREADY_EXISTS,
     NOT_SUBSCRIBED,
     ALREADY_SUBSCRIBED,
-    /** The explanation names the first number that is still there. */
+    /** The topic has dropped this message. The explanation is the number of the oldest retained one. */
     MESSAGE_NO_LONGER_RETAINED,
 
     QUEUE_UNKNOWN,
     QUEUE_ALREADY_EXISTS,
-    /** Back-pressure: enqueue again once something was acknowledged. */
+    /** The queue is full. Enqueue again after an item was acknowledged. */
     QUEUE_FULL,
-    /** Nothing is ready to be claimed. */
+    /** No item is ready to be claimed. */
     QUEUE_EMPTY,
-    /** The item was acknowledged, its lease lapsed, or it never was. */
+    /** The item was never claimed, was acknowledged, or its lease has lapsed. */
     ITEM_NOT_CLAIMED,
     NOT_THE_CLAIMANT,
     LEASE_LAPSED,
 
     NOT_THE_AUTHORITY,
     SUGGESTION_UNKNOWN,
-    /** Or it has lapsed, since nobody decided it. */
+    /** The suggestion was already decided, or has lapsed. */
     SUGGESTION_ALREADY_DECIDED,
-    /** Only who created it deletes a type, a topic or a queue. */
+    /** Only the creator may delete a type, a topic or a queue. */
     NOT_THE_OWNER,
-    /** Somebody offers the type: it cannot be deleted. */
+    /** A type cannot be deleted while somebody offers it. */
     TYPE_IS_OFFERED,
 
-    /** The client has as many of these as one client may have. Delete some, or leave. */
+    /** The client has reached its limit for this kind of entry. Delete one first. */
     QUOTA_EXHAUSTED,
-    /** The market has as many of these as it keeps, all of clients who have no less at stake or used them a short while ago. */
+    /**
+     * The table is full, and this client cannot displace an entry: their owners have more at stake, or as much and used
+     * them recently.
+     */
     MARKET_FULL,
-    /** The coins named are not worth the price; the explanation says what they are worth. */
+    /** The order's coins are not worth exactly the price. The explanation gives their value. */
     PAYMENT_IS_NOT_THE_PRICE,
-    /** The ledger does not put the payment aside; the explanation is its reason. */
+    /** The ledger has refused the escrow for the payment. The explanation is its status. */
     PAYMENT_NOT_HELD,
-    /** The ledger does not pay the provider now; the explanation is its reason. The request stays open. */
+    /** The ledger cannot pay the provider now. The explanation is its status, and the request stays open. */
     PAYMENT_NOT_RELEASED,
 
-    /** Somebody asked the ledger itself to end the escrow of a request: it ends with the request and not otherwise. */
+    /** A client has asked the ledger to end the escrow of a request. That escrow ends only with its request. */
     ESCROW_IS_A_REQUESTS
 }

@@ -3,12 +3,13 @@ package org.kingcobra.request;
 import java.util.Optional;
 
 /**
- * A message's first word in text: {@code REQUEST:<id>} or {@code REPLY:<id>}; a reply has the id of its request (M-MSG-01).
+ * The first word of a message in text form: {@code REQUEST:<id>} or {@code REPLY:<id>}. A reply has the id of its
+ * request.
  */
 public record MessageHeader(Kind kind, MessageId id) {
     private static final char SEPARATOR = ':';
 
-    /** What a message is. */
+    /** The kind of a message. */
     public enum Kind {
         REQUEST,
         REPLY
@@ -22,7 +23,7 @@ public record MessageHeader(Kind kind, MessageId id) {
         return new MessageHeader(Kind.REPLY, id);
     }
 
-    /** The header that {@link #toString()} gave, and nothing else. */
+    /** Parses the form of {@link #toString()}, or returns empty for any other text. */
     public static Optional<MessageHeader> parse(String text) {
         int separator = text.indexOf(SEPARATOR);
         if (separator < 0) {
@@ -38,6 +39,7 @@ public record MessageHeader(Kind kind, MessageId id) {
         return Optional.empty();
     }
 
+    /** Whether this is the header of the reply to that request. */
     public boolean answers(MessageHeader request) {
         return kind == Kind.REPLY && request.kind == Kind.REQUEST && id.equals(request.id);
     }

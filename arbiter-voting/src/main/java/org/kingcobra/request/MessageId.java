@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A message's name: the node that made it, the boot of that node, and a counter within the boot (M-MSG-01). Unlike a time
- * stamp it cannot occur twice (trap T-4). The three fill the 122 free bits of a UUID exactly. Ordered by boot, then counter,
- * then node.
+ * Identifies a message by the node that made it, the boot of that node, and a counter within the boot. Unlike a
+ * timestamp, it cannot occur twice. The three parts fill the 122 free bits of a UUID exactly. Ids are ordered by boot,
+ * then counter, then node.
  *
- * @param bootEpochMillis when the node booted; no two boots of a node have the same
+ * @param bootEpochMillis when the node booted, in milliseconds since 1970; unique among the node's boots
  * @param counter from 1
  */
 public record MessageId(int node, long bootEpochMillis, long counter) implements Comparable<MessageId> {
@@ -23,7 +23,7 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{8})-([0-9a-f]{12})-([0-9a-f]{11})");
     private static final long VERSION_7 = 7L << 12;
     private static final long VARIANT_RFC_9562 = 2L << 62;
-    /** Of the counter's 42 bits, 12 stand before the variant and 30 after it. */
+    /** The UUID has 12 of the counter's 42 bits before its variant, and 30 after it. */
     private static final int LOW_COUNTER_BITS = 30;
 
     private static final long LOW_COUNTER_MASK = (1L << LOW_COUNTER_BITS) - 1;
@@ -36,7 +36,7 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
         checkArgument(counter >= 1 && counter <= COUNTER_MAX, "expected a counter of 1 to 2^42-1, got %s", counter);
     }
 
-    /** The id that {@link #toString()} gave, and nothing else. */
+    /** Parses the form of {@link #toString()}, or returns empty for any other text. */
     public static Optional<MessageId> parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {

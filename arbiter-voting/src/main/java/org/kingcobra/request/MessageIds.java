@@ -7,9 +7,10 @@ import java.util.function.LongSupplier;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Makes the message ids of one boot of a node, for a client program. Safe for use from many threads. The clock is asked once,
- * so that it does not matter when it goes back later; that it went back since the last boot is caught by the last boot's epoch,
- * which a program that restarts must remember ({@link #bootEpochMillis()}).
+ * Generates the message ids of one boot of a node, for a client program. It is thread-safe.
+ *
+ * <p>It reads the clock once, so a clock that later goes back does no harm. To survive a clock that went back between
+ * two boots, a program must store {@link #bootEpochMillis()} and pass it to its next boot.
  */
 public final class MessageIds {
     private final int node;
@@ -17,9 +18,11 @@ public final class MessageIds {
     private final AtomicLong counter = new AtomicLong();
 
     /**
-     * @param node the same for every boot of the node, another one for every other node
-     * @param lastBootEpochMillis of the node's last boot; -1 if there was none. After {@link MarketStatus#REQUEST_ID_TOO_OLD} the boot epoch
-     *     that its answer names, if that is later
+     * Begins a boot.
+     *
+     * @param node the same for every boot of this node, and different from all other nodes
+     * @param lastBootEpochMillis the epoch of the node's last boot, or -1 if there was none. After
+     *     {@link MarketStatus#REQUEST_ID_TOO_OLD}, pass the epoch in that answer if it is later
      * @param clockMillis milliseconds since the epoch
      */
     public MessageIds(int node, long lastBootEpochMillis, LongSupplier clockMillis) {
@@ -31,16 +34,17 @@ public final class MessageIds {
                 bootEpochMillis);
     }
 
-    /** For a client that is a node of its own: the first four bytes of its key name the node. */
+    /** Begins a boot for a client that runs on one node. The first four bytes of its key identify the node. */
     public static MessageIds of(ClientId client, long lastBootEpochMillis, LongSupplier clockMillis) {
         return new MessageIds(client.key().asReadOnlyByteBuffer().getInt(), lastBootEpochMillis, clockMillis);
     }
 
-    /** An id that no call ever returned or will return, of this boot or another. */
+    /** Returns an id that is unique across all boots. */
     public MessageId next() {
         return new MessageId(node, bootEpochMillis, counter.incrementAndGet());
     }
 
+    /** The epoch of this boot, in milliseconds since 1970. */
     public long bootEpochMillis() {
         return bootEpochMillis;
     }

@@ -15,8 +15,8 @@ import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
 /**
- * The price of a request, in escrow while the request is open. The ledger's deadline is the request's, so that the money comes
- * back whichever of the two notices first. What is free has no escrow. If the type has a dispute window, the escrow
+ * Holds the price of an open request in escrow. The escrow has the request's deadline, so the money returns whether
+ * ledger or market notices it first. A free request has no escrow. If the type has a dispute window, the escrow
  * outlasts the window and a case.
  */
 final class Payments {
@@ -24,7 +24,7 @@ final class Payments {
 
     private Payments() {}
 
-    /** The escrow of a request: its name is the request's. */
+    /** The escrow of a request, whose name encodes the request's id. */
     static EscrowId escrow(RequestId request) {
         MessageId message = request.message();
         ByteBuffer name = ByteBuffer.allocate(NAME_BYTES)
@@ -35,7 +35,7 @@ final class Payments {
         return new EscrowId(RequestService.TAG, ByteString.copyFrom(name.flip()));
     }
 
-    /** The request whose escrow this is, if it is one's of the market. */
+    /** The request of an escrow, or empty if the market did not open the escrow. */
     static Optional<RequestId> request(EscrowId escrow) {
         if (escrow.issuer() != RequestService.TAG) {
             return Optional.empty();
@@ -46,12 +46,14 @@ final class Payments {
         return Optional.of(new RequestId(new ClientId(buyer), message));
     }
 
-    /** Puts the buyer's coins aside. Refuses unless they are worth the price exactly and the ledger holds them. */
+    /**
+     * Puts the buyer's coins into escrow. Refuses unless they are worth exactly the price and the ledger locks them.
+     */
     static void hold(Invocation call, RequestId id, RequestTerms terms, List<CoinId> coins) {
         Ledger ledger = call.service(Ledger.class);
         long worth = 0;
         for (CoinId coin : coins) {
-            worth = Math.addExact(worth, ledger.value(coin)); // The ledger's largest denomination leaves room.
+            worth = Math.addExact(worth, ledger.value(coin)); // The limit on denominations prevents an overflow.
         }
         call.require(worth == terms.price(), MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth);
         if (!coins.isEmpty()) {
@@ -72,7 +74,7 @@ final class Payments {
         }
     }
 
-    /** Gives the buyer their money back. */
+    /** Refunds the buyer. */
     static void refund(Invocation call, ServiceRequest request) {
         if (request.terms().price() > 0) {
             LedgerStatus refunded = call.service(Ledger.class).refund(escrow(request.id()));

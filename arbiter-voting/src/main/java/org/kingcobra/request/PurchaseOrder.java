@@ -14,10 +14,10 @@ import org.kingcobra.request.MarketCommands.RequestType;
 /**
  * The command that publishes a request and pays its price into escrow. Sent again, it only answers with the request.
  *
- * @param provider the one the buyer chose, or any competent one
+ * @param provider the buyer's choice; if empty, the market chooses among the offers at this price
  * @param price the quote the buyer accepts
- * @param coins the buyer's, worth the price exactly
- * @param timeFrameMicros how long the buyer waits; 0 is as long as the offer says
+ * @param coins coins of the buyer that are worth exactly the price
+ * @param timeFrameMicros how long the buyer waits; 0 stands for the offer's time frame
  * @param schema the schema that the body follows; it must equal the {@link RequestType#schema()}
  */
 public record PurchaseOrder(

@@ -20,8 +20,8 @@ import org.kingcobra.request.MarketCommands.QueueItem;
 import org.kingcobra.request.MarketEvents.Removal;
 
 /**
- * Work queues (M-REQ-05): first in, first claimed. An item is either ready or leased to one client. It leaves when that
- * client acknowledges it, and returns to its old position when the lease ends.
+ * Work queues: first in, first claimed. An item is either ready or leased to one client. It leaves when that client
+ * acknowledges it, and returns to its old position when the lease ends.
  */
 final class Queues {
     /** Items and bytes count both the ready and the claimed items. */

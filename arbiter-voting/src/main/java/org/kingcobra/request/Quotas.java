@@ -7,7 +7,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 
-/** Counts something for each client, up to a limit. */
+/** Counts each client's entries of one kind, up to a limit. */
 final class Quotas {
     private final ServiceMap<ClientId, Integer> counts;
     private final int limit;

@@ -24,7 +24,7 @@ import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.MarketEvents.Removal;
 import org.kingcobra.request.RequestService.MarketCourt;
 
-/** The request types and their offers (M-REQ-03, M-REQ-07). */
+/** The request types and their offers. */
 final class Registry {
     private record OfferKey(TypeId type, ClientId provider) {}
 
@@ -163,8 +163,8 @@ final class Registry {
     }
 
     /**
-     * Hashes an envelope once for all its operations. Hashing it for each would take quadratic time. This cache is no
-     * state, because its answer follows from the bytes alone.
+     * Hashes an envelope once for all its operations. Hashing it for each would take quadratic time. This cache is not
+     * replicated, because its answer follows from the bytes alone.
      */
     static final class EnvelopeDigests {
         private ByteString envelope = ByteString.EMPTY;

@@ -15,8 +15,9 @@ import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.request.ServiceRequest.Settlement;
 
 /**
- * All requests that are open or remembered. When the book is full, money counts. An open request makes room for one of a
- * higher price, and a closed one ranks a day younger for each doubling of its price. So free requests displace only each other.
+ * All requests that are open or remembered. When the book is full, the price decides. A request with a higher price
+ * displaces an open one, and a closed one ranks a day younger for each doubling of its price. So free requests displace
+ * only each other.
  */
 final class RequestBook {
     /** @param timer the deadline of an open request, or the end of a closed one's retention */
@@ -52,8 +53,9 @@ final class RequestBook {
     private final Quotas openOfProviders;
 
     /**
-     * The highest forgotten message id among the buyers' nodes that hash to one number. No id up to it is new any more, so an id
-     * acts once, for ever, in bounded state. A node that finds its unused ids below the floor begins a new boot ({@link MessageIds}).
+     * The highest forgotten message id among the buyers' nodes that hash to one number. No id up to it is new any more,
+     * so an id takes effect at most once, with bounded state. A node that finds its unused ids below the floor begins a
+     * new boot ({@link MessageIds}).
      */
     private final ServiceMap<Integer, MessageId> floors;
 
@@ -88,7 +90,9 @@ final class RequestBook {
                 .toList();
     }
 
-    /** Adds an open request, or refuses for lack of room. Returns the request that the caller must end to make room. */
+    /**
+     * Adds an open request, or refuses if a limit is reached. Returns the displaced request, which the caller must end.
+     */
     Optional<RequestId> open(ServiceRequest request, TimerId deadline) {
         openOfProviders.take(request.provider(), MarketStatus.PROVIDER_BUSY);
         openOfBuyers.take(request.buyer(), MarketStatus.QUOTA_EXHAUSTED);

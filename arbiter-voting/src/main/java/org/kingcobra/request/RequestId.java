@@ -2,7 +2,10 @@ package org.kingcobra.request;
 
 import org.kingcobra.bft.model.ClientId;
 
-/** One service request, for ever: a buyer and one of their message ids. Nobody can take another's id, since buyers sign their own. */
+/**
+ * Identifies a request permanently, by its buyer and one of the buyer's message ids. Buyers sign their requests, so no
+ * client can use another's id.
+ */
 public record RequestId(ClientId buyer, MessageId message) implements Comparable<RequestId> {
     @Override
     public int compareTo(RequestId other) {

@@ -21,11 +21,11 @@ import org.kingcobra.request.MarketEvents.Removal;
 
 /**
  * The market, as a typed service above the ledger. It handles the {@link MarketCommands}, and refuses with a
- * {@link MarketStatus}. Services above it hear {@link RequestEnded}. In a group with a court, only keys in
+ * {@link MarketStatus}. Services above it receive {@link RequestEnded}. In a group with a court, only keys in
  * {@link Standing#GOOD} standing may offer, and a type may have a dispute window ({@link MarketCourt}).
  */
 public final class RequestService {
-    /** The market's place in the order of services, and the issuer of its escrows. */
+    /** The market's tag in the order of services, and the issuer of its escrows. */
     public static final int TAG = 4;
 
     public static final String NAME = "request";
@@ -50,7 +50,7 @@ public final class RequestService {
     }
 
     /**
-     * Where every replica of a group mounts its market.
+     * Returns the mount of a market. All replicas of a group need the same authority.
      *
      * @param suggestionAuthority the client that accepts and declines suggestions
      */
@@ -102,11 +102,12 @@ public final class RequestService {
         return isPaid;
     }
 
-    /** Where the price of a request is while it is open, if it is not free. */
+    /** The escrow that holds the price of an open request. A free request has none. */
     public static EscrowId escrow(RequestId id) {
         return Payments.escrow(id);
     }
 
+    /** A provider's current offer of a type, if it has one. */
     public Optional<ServiceOffer> offer(TypeId type, ClientId provider) {
         return registry.offer(type, provider);
     }
@@ -116,6 +117,7 @@ public final class RequestService {
         return book.countOpenAt(provider);
     }
 
+    /** The definition of a type, if it has one. */
     public Optional<RequestType> type(TypeId type) {
         return registry.type(type);
     }
@@ -123,13 +125,14 @@ public final class RequestService {
     /**
      * A request has ended in any way.
      *
-     * @param body what was asked for, which the closed request no longer holds
+     * @param body the order's body, which the closed request no longer holds
      */
     public record RequestEnded(ServiceRequest request, ByteString body) implements DomainEvent {}
 
     /**
-     * The market's view of the court, which a typed service implements. The court hears {@link RequestService.RequestEnded},
-     * and must call {@link RequestService#settle} once for each reply of a type with a dispute window.
+     * The market's view of the court, which a typed service implements. The court receives
+     * {@link RequestService.RequestEnded}, and must call {@link RequestService#settle} once for each reply of a type
+     * with a dispute window.
      */
     public interface MarketCourt {
         /**

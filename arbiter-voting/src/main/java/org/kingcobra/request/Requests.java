@@ -25,7 +25,7 @@ import org.kingcobra.request.ServiceRequest.RequestTerms;
 import org.kingcobra.request.ServiceRequest.Settlement;
 
 /**
- * Service requests from publication to their one end (M-REQ-07). Money moves in the same command: the price of an open
+ * Handles service requests from their publication to their end. Money moves in the same command: the price of an open
  * request is held, that of a replied one is paid or left to the court, and any other is refunded.
  */
 final class Requests {
@@ -121,7 +121,10 @@ final class Requests {
         return offer;
     }
 
-    /** Among the providers that may serve this buyer at this price: the best QoS per open request, then the senior. */
+    /**
+     * Among the providers that may serve this buyer at this price: the best QoS per open request, then the oldest
+     * offer.
+     */
     private Optional<ServiceOffer> route(PurchaseOrder order, Invocation call) {
         MarketCourt court = call.context().findService(MarketCourt.class).orElse(seller -> 1);
         List<ServiceOffer> atThisPrice = registry.offersOf(order.type())

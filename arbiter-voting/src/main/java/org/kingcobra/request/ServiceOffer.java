@@ -4,11 +4,11 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A service descriptor: what somebody offers, and the price they signed.
+ * A provider's offer of one type, at a price that it has signed.
  *
  * @param price in the ledger's unit of value
- * @param timeFrameMicros how long the provider may take; 0 is without a time frame
- * @param sinceSequence when the provider registered this quote
+ * @param timeFrameMicros how long the provider may take; 0 stands for the longest time frame
+ * @param sinceSequence the sequence number of the batch that registered this quote
  * @param quote SHA-256 of the signed envelope that registered it
  */
 public record ServiceOffer(
@@ -25,7 +25,7 @@ public record ServiceOffer(
         MarketArguments.timeFrame(timeFrameMicros);
     }
 
-    /** How long money for this service is held at the least: a service without a time frame gets the longest there is. */
+    /** The offer's time frame, or {@link MarketLimits#TIME_FRAME_MICROS_MAX} if it has none. */
     public long leastTimeFrameMicros() {
         return timeFrameMicros == 0 ? MarketLimits.TIME_FRAME_MICROS_MAX : timeFrameMicros;
     }

@@ -7,14 +7,14 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * One service request: what was agreed, and how it ended. What is paid is what was agreed, or nothing.
+ * A service request with its terms and its result. The provider gets exactly the agreed price, or nothing.
  *
- * @param body what is asked for, while the request is open; empty after
+ * @param body the order while the request is open, and empty afterwards
  */
 public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, Settlement settlement) {
     public ServiceRequest {
         MarketArguments.body(body);
-        // value(REQUEST) = value(REPLY), or there is corruption or inflation (M-MAC-06)
+        // Request and reply must have equal value. Any difference would be corruption or inflation.
         checkArgument(
                 settlement.state() != RequestState.REPLIED || settlement.priceCharged() == terms.price(),
                 "expected a charge of %s, got %s",
@@ -42,7 +42,7 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
         return new ServiceRequest(id, terms, ByteString.EMPTY, end);
     }
 
-    /** Where a request stands. Each has one end, and its money goes one way with it. */
+    /** The state of a request. It ends exactly once, and its end decides who gets the price. */
     public enum RequestState {
         /** Published; the price is held in escrow. */
         OPEN,
@@ -55,13 +55,13 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
     }
 
     /**
-     * What buyer and provider agreed to: the provider by their registered quote, the buyer by their request.
+     * The terms of a request. The provider agreed to them by its quote, and the buyer by its order.
      *
-     * @param price the quote, and what is held in escrow
-     * @param deadlineMicros the moment of agreed time from which on no reply is accepted, and the price goes back
+     * @param price the quote, which is held in escrow
+     * @param deadlineMicros agreed time from which no reply is accepted, and the price is refunded
      * @param content SHA-256 of the command that published the request
      * @param number a later request has a higher one
-     * @param typeTerms those of the type when the request was published
+     * @param typeTerms the terms of the type when the request was published
      */
     public record RequestTerms(
             TypeId type,
@@ -85,7 +85,7 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
     /**
      * How a request ended, if it has.
      *
-     * @param priceCharged what the provider was paid: the price agreed after a reply, else 0
+     * @param priceCharged the agreed price after a reply, and otherwise 0
      * @param reply the goods, or the provider's reason for declining in UTF-8
      */
     public record Settlement(RequestState state, long priceCharged, long atMicros, ByteString reply) {

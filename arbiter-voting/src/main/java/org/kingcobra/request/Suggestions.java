@@ -15,7 +15,7 @@ import org.kingcobra.request.MarketCommands.MakeSuggestion;
 import org.kingcobra.request.MarketCommands.Suggestion;
 import org.kingcobra.request.MarketEvents.Removal;
 
-/** An inbox for people (M-REQ-09). Any client may make a suggestion, and one key decides. */
+/** An inbox for people. Any client may make a suggestion, and one key decides. */
 final class Suggestions {
     private final ServiceCell<ClientId> authority;
     private final ServiceCell<Long> made;

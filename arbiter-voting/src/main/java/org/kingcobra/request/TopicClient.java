@@ -26,33 +26,41 @@ public final class TopicClient {
         this.client = client;
     }
 
+    /** Creates a topic that this client owns. */
     public CompletableFuture<Answer<Done>> create(String topic) {
         return client.submit(new CreateTopic(topic));
     }
 
+    /** Deletes a topic of this client, with its messages. */
     public CompletableFuture<Answer<Done>> delete(String topic) {
         return client.submit(new DeleteTopic(topic));
     }
 
-    /** Answers with the message's number in the topic. */
+    /** Appends a message, and answers with its number in the topic. */
     public CompletableFuture<Answer<Long>> publish(String topic, ByteString body) {
         return client.submit(new PublishMessage(topic, body));
     }
 
-    /** Answers with the number of the topic's next message. */
+    /** Subscribes to a topic, and answers with the number of its next message. */
     public CompletableFuture<Answer<Long>> subscribe(String topic) {
         return client.submit(new Subscribe(topic));
     }
 
+    /** Ends this client's subscription, also one to a deleted topic. */
     public CompletableFuture<Answer<Done>> unsubscribe(String topic) {
         return client.submit(new Unsubscribe(topic));
     }
 
+    /**
+     * Reads retained messages from a number upwards. The client must have subscribed.
+     *
+     * @param most 1 to {@link MarketLimits#FETCH_MESSAGES}
+     */
     public CompletableFuture<Answer<MessagePage>> fetch(String topic, long fromNumber, int most) {
         return client.submit(new FetchMessages(topic, fromNumber, most));
     }
 
-    /** Hears a topic from now on. {@link #fetch} has the earlier messages. */
+    /** Calls the listener for each message from now on. Use {@link #fetch} for earlier messages. */
     public Client.Subscription onMessages(String topic, Consumer<TopicMessage> listener) {
         MarketArguments.name("topic", topic);
         return client.on(TopicMessage.class, topic, listener);

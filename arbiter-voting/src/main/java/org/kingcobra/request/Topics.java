@@ -19,8 +19,8 @@ import org.kingcobra.request.MarketEvents.Removal;
 import org.kingcobra.request.MarketEvents.TopicMessage;
 
 /**
- * Publish and subscribe (M-REQ-04). A topic's messages are numbered in the group's order, so all subscribers see one
- * sequence. A subscription is to a name, and outlives the topic.
+ * Publish and subscribe. A topic's messages are numbered in the group's order, so all subscribers see one sequence. A
+ * subscription is to a name, and outlives the topic.
  */
 final class Topics {
     /** The cost of answering with one message, beside its bytes. */

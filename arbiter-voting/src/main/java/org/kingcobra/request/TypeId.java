@@ -2,7 +2,11 @@ package org.kingcobra.request;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-/** Which kind of service: a number that is defined once and for ever. */
+/**
+ * Identifies a request type.
+ *
+ * @param number from 1
+ */
 public record TypeId(int number) implements Comparable<TypeId> {
     public TypeId {
         checkArgument(number >= 1, "expected a type number of at least 1, got %s", number);

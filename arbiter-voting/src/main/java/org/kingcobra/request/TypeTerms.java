@@ -1,14 +1,15 @@
 package org.kingcobra.request;
 
 /**
- * The terms on which a request type is traded. A seller accepts them by offering the type. Windows and values need a court.
+ * The terms on which a request type is traded. A seller accepts them by offering the type. Windows and values need a
+ * court.
  *
- * @param disputeWindowMicros how long the price of a reply stays in escrow, so that the buyer can dispute it; at most
- *     7 days. With 0 the seller is paid at once, and nothing can be disputed
+ * @param disputeWindowMicros how long the price of a reply stays in escrow, so that the buyer can dispute it; at most 7
+ *     days. With 0 the seller is paid at once, and nothing can be disputed
  * @param defectPermille the share of an honest seller's trades that may be conceded or upheld as poor, from 1 to 150.
  *     It must cover honest defects and the errors of panels. This is p0 of the sequential test
  * @param priceMax the market refuses offers above this price
- * @param value what a reply is worth, for the notes on parity and cycles; 0 if it is not appraised
+ * @param value the appraised worth of a reply, for the notes on parity and cycles; 0 if it is not appraised
  */
 public record TypeTerms(long disputeWindowMicros, int defectPermille, long priceMax, long value) {
     /** No dispute window, 2 % of defects, any price, no value. */
@@ -23,14 +24,17 @@ public record TypeTerms(long disputeWindowMicros, int defectPermille, long price
         MarketArguments.price(value);
     }
 
+    /** Whether the type has a dispute window. */
     public boolean isDisputable() {
         return disputeWindowMicros > 0;
     }
 
+    /** The same terms with another dispute window, from 0 to 7 days. */
     public TypeTerms withDisputeWindowMicros(long micros) {
         return new TypeTerms(micros, defectPermille, priceMax, value);
     }
 
+    /** The same terms with another share of honest defects, from 1 to 150 in a thousand. */
     public TypeTerms withDefectPermille(int permille) {
         return new TypeTerms(disputeWindowMicros, permille, priceMax, value);
     }

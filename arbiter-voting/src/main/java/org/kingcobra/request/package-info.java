@@ -1,7 +1,8 @@
 /**
- * The market: who offers which service at what price, requests paid on reply, topics, queues and suggestions;
- * all of it replicated. Imports {@code org.kingcobra.bft} and {@code org.kingcobra.mac}. No clock, thread, random number or
- * file. Open {@code RequestService} first.
+ * A replicated market: offers of services, requests that are paid on reply, topics, queues and suggestions.
+ *
+ * <p>Clients start with {@code TypedMarket} or {@code MarketClient}. {@code RequestService} is the service itself, and
+ * uses no clock, thread, random number or file.
  */
 @NullMarked
 @Namespace("market")

@@ -121,7 +121,7 @@ class AttackTest {
         }
     }
 
-    /** Keys cost nothing, so free questions would keep the whole roll busy, and leave no room for other questions. */
+    /** Keys cost nothing, so free questions would keep the whole roll busy, and crowd out other questions. */
     @Test
     void questionAboutOneselfIsNotFree() {
         CourtFixture court = withRoll(5, 0, Services.mount(Confessional::new));
@@ -130,7 +130,7 @@ class AttackTest {
 
     /** A seller's own buyer gets its fees back, so such disputes cost nothing. */
     @Test
-    void disputesLeaveRoomForQuestions() {
+    void disputesDoNotCrowdOutQuestions() {
         CourtFixture court = new CourtFixture(
                 Collections.nCopies(5, HONEST),
                 rules -> Court.mount(rules, new Court.Capacity(100, 100, 2)),
@@ -145,7 +145,7 @@ class AttackTest {
     }
 
     @Test
-    void bondsLeaveRoomForArbiters() {
+    void bondedMembersDoNotCrowdOutArbiters() {
         CourtFixture court = new CourtFixture(List.of(), rules -> Court.mount(rules, new Court.Capacity(2, 100, 100)));
         Party first = court.seller("first", 0);
         court.seller("second", 0);

@@ -263,7 +263,7 @@ final class CourtFixture {
         return convictions().get(0);
     }
 
-    /** The court's account holds exactly what it owes, the ledger's books are right, and the state restores. */
+    /** The court's account holds exactly its liabilities, the ledger's books are right, and the state restores. */
     void assertSound() {
         assertEquals(harness.service(Court.class).liabilities(), ledger().balance(Money.account(Court.TAG)));
         assertEquals(List.of(), ledger().audit());

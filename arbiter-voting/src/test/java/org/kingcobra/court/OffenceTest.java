@@ -94,7 +94,7 @@ class OffenceTest {
     }
 
     @Test
-    void wholeRollAnswersAQuestionAtTheCostOfTheAsker() {
+    void theWholeRollAnswersAQuestionAtTheCostOfTheAsker() {
         long number = warden.client.call(new Suspect(suspect.key, "Is this litter?"));
         assertEquals(9, court.openCase(number).panel().seats());
         court.run();

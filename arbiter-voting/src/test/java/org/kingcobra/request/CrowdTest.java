@@ -27,13 +27,13 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.request.MarketEvents.Removal;
 import org.kingcobra.request.ServiceRequest.RequestState;
 
-/** Crowds of keys that cost nothing take everything there is, and lock out nobody who has something at stake. */
+/** Crowds of keys without money fill every table, and still lock out no client with a stake. */
 @Tag("nightly")
 class CrowdTest {
     private final MarketBench bench = MarketBench.withSally();
 
     @Test
-    void typesAreToBeHadForWhoHasSomethingAtStake() {
+    void aClientWithAStakeCanDefineATypeInAFullMarket() {
         int each = MarketLimits.TYPES_PER_CLIENT;
         bench.crowd(MarketLimits.TYPES / each, (somebody, i) -> {
             for (int type = 0; type < each && i * each + type < MarketLimits.TYPES - 1; type++) {
@@ -46,7 +46,10 @@ class CrowdTest {
         done(simon.defineType(new TypeId(8), "massage"));
     }
 
-    /** A type may lose its place while it is offered: its number comes to mean something else, and perhaps the same again. */
+    /**
+     * A type may be displaced while it is offered. Its number then gets another definition, and perhaps the old one
+     * again.
+     */
     @Test
     void nobodySellsWhatTheyDidNotOffer() {
         MarketClient simon = bench.client(SIMON);
@@ -75,7 +78,7 @@ class CrowdTest {
     }
 
     @Test
-    void aCrowdOfProvidersLeavesRoomForOneMoreWithAStake() {
+    void aProviderWithAStakeDisplacesOneOfACrowd() {
         int each = MarketLimits.OFFERS_PER_CLIENT;
         MarketClient authority = bench.client(AUTHORITY);
         for (int type = 1; type < each; type++) {
@@ -111,7 +114,7 @@ class CrowdTest {
     }
 
     @Test
-    void requestsThatCostNothingMakeRoomForOneThatIsPaid() {
+    void aPaidRequestDisplacesAFreeOne() {
         fill();
         done(bench.client(SIMON).offer(HAIRCUT, "more-free-cuts", 0, 0));
         PurchaseOrder unpaid = bench.haircut(BORIS, SIMON, List.of());
@@ -139,7 +142,7 @@ class CrowdTest {
     }
 
     @Test
-    void closedRequestsThatCostNothingDoNotMakeThePaidOnesForgotten() {
+    void closedFreeRequestsDoNotDisplacePaidOnes() {
         Identity provider = ServiceHarness.identity("seller 0");
         done(bench.client(provider).offer(HAIRCUT, "free-cuts", 0, 0));
         ServiceRequest paid = bench.published(1);
@@ -184,7 +187,7 @@ class CrowdTest {
 
     /** The floor goes up with each request that is forgotten. It may do so before the first request of the new boot arrives. */
     @Test
-    void whoSharesTheFloorCannotRaiseItAboveANewBoot() {
+    void aNodeThatSharesTheFloorCannotRaiseItAboveANewBoot() {
         Identity provider = ServiceHarness.identity("seller 0");
         done(bench.client(provider).offer(HAIRCUT, "free-cuts", 0, 0));
         long boot = START / 1_000;

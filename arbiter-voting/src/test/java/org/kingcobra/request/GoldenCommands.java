@@ -86,7 +86,7 @@ final class GoldenCommands {
         commands.put(name, written.get());
     }
 
-    /** Remembers what was submitted last and never answers. */
+    /** Records the last submitted payload, and never answers. */
     private record Recorder(AtomicReference<ByteString> written) implements Client {
         @Override
         public ClientId id() {

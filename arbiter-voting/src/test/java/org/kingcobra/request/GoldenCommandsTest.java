@@ -19,7 +19,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
 
-/** Signed commands are kept for ever as evidence: what their bytes mean must never change unnoticed. */
+/** Signed commands are kept as evidence, so the meaning of their bytes must never change unnoticed. */
 class GoldenCommandsTest {
     private final Map<String, ByteString> commands = GoldenCommands.all();
 

@@ -21,7 +21,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
 
-/** Whatever the bytes, the market answers, and what it refuses leaves no trace. */
+/**
+ * The market answers any bytes, and a refusal changes no state. The harness rethrows, so a market that throws fails.
+ */
 class HostileBytesProperties {
     private static final List<ByteString> EXAMPLES =
             List.copyOf(GoldenCommands.all().values());

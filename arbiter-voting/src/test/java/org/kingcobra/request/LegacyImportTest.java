@@ -20,7 +20,7 @@ class LegacyImportTest {
     private static final String QUEUE_FILE = "shared/data/queue/REQUEST_REPLY.queue.17April2017";
     private static final LegacyId INITIALISATION = new LegacyId("1000000", "1408964032:335925644");
 
-    // MISSION 3.7
+    // Imports queue files in the format of the design notes' first implementation.
     @Test
     void theRealQueueFileBreaksItsOwnClaimOfUniqueIds() throws IOException {
         Optional<Path> file = queueFile();
@@ -47,7 +47,7 @@ class LegacyImportTest {
     }
 
     @Test
-    void theImporterStopsAtTheNulAndNeverCopiesWhatWasInMemoryBehindIt() {
+    void theImporterNeverCopiesTheBytesAfterTheNul() {
         ByteString record = record("REQUEST#1000000#1:2#body $$\n", "SECRET");
         LegacyImport read = LegacyImport.of(record);
         assertEquals(1, read.garbageTails());
@@ -70,7 +70,7 @@ class LegacyImportTest {
     }
 
     @Test
-    void recordsWithoutAMessageAndATornLastRecordAreReportedByPlace() {
+    void recordsWithoutAMessageAndATornLastRecordAreReportedByIndex() {
         LegacyImport read = LegacyImport.of(record("garbage", "")
                 .concat(record("", ""))
                 .concat(record("REQUEST#a#1:2#fine $$\n", ""))
@@ -123,7 +123,7 @@ class LegacyImportTest {
         return ByteString.copyFrom(bytes);
     }
 
-    /** The data folder stands beside the checkout, at whatever height. */
+    /** The data folder is beside the checkout or one of its ancestors. */
     private static Optional<Path> queueFile() {
         for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
             Path file = at.resolve(QUEUE_FILE);

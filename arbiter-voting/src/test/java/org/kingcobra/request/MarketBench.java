@@ -36,8 +36,8 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 
 /**
- * A market with its ledger and a few people, for tests to tell stories with. Bella buys and has coins 1 to 10 of value 10, Boris
- * buys too and has 11 to 20; Sally and Simon sell.
+ * A market with its ledger and a few people. Bella buys and has coins 1 to 10 of value 10, Boris buys too and has 11 to
+ * 20; Sally and Simon sell.
  */
 final class MarketBench {
     static final Identity MINT = ServiceHarness.identity("mint");
@@ -54,7 +54,7 @@ final class MarketBench {
     static final int COINS_EACH = 10;
 
     final ServiceHarness harness;
-    /** What people have at stake; a test may change it. */
+    /** The stake of each client, which a test may change. */
     final Map<ClientId, Long> stakes;
 
     private final Map<ClientId, Long> idsMade = new TreeMap<>();
@@ -64,7 +64,7 @@ final class MarketBench {
         this.stakes = stakes;
     }
 
-    /** Stands below the ledger, and knows what a test says. */
+    /** A registry below the ledger, whose answers the test sets. */
     private record Stakes(Map<ClientId, Long> stakes, Set<ClientId> suspended)
             implements Service, StakeRegistry, Context.StandingRegistry {
         @Override
@@ -123,8 +123,8 @@ final class MarketBench {
         return copy;
     }
 
-    MarketClient client(Identity who) {
-        return new MarketClient(harness.client(who));
+    MarketClient client(Identity sender) {
+        return new MarketClient(harness.client(sender));
     }
 
     RequestService market() {
@@ -139,12 +139,12 @@ final class MarketBench {
         return harness.service(Ledger.class);
     }
 
-    long balance(Identity who) {
-        return ledger().balance(who.id());
+    long balance(Identity sender) {
+        return ledger().balance(sender.id());
     }
 
-    MessageId nextId(Identity who) {
-        return new MessageId(0, START / 1_000, idsMade.merge(who.id(), 1L, Long::sum));
+    MessageId nextId(Identity sender) {
+        return new MessageId(0, START / 1_000, idsMade.merge(sender.id(), 1L, Long::sum));
     }
 
     /** An order of Sally's haircut by Bella, paid with three coins from this one on. */
@@ -166,12 +166,12 @@ final class MarketBench {
         return market().request(id).orElseThrow();
     }
 
-    void suspend(Identity who) {
-        harness.service(Stakes.class).suspended.add(who.id());
+    void suspend(Identity sender) {
+        harness.service(Stakes.class).suspended.add(sender.id());
     }
 
-    void readmit(Identity who) {
-        harness.service(Stakes.class).suspended.remove(who.id());
+    void readmit(Identity sender) {
+        harness.service(Stakes.class).suspended.remove(sender.id());
     }
 
     SortedMap<String, Digest> roots() {
@@ -180,7 +180,7 @@ final class MarketBench {
         return roots;
     }
 
-    /** Does it and asserts that it is refused so, without a trace in ledger or market. */
+    /** Executes a command, and asserts that it is refused with this status and changes neither ledger nor market. */
     void refused(Enum<?> reason, Supplier<? extends CompletableFuture<? extends Answer<?>>> command) {
         SortedMap<String, Digest> before = roots();
         int eventsBefore = harness.events().size();
@@ -202,12 +202,12 @@ final class MarketBench {
     }
 
     /** Executes a command several times in one envelope. */
-    void repeat(Identity who, int times, Command<?> command) {
-        harness.executeTogether(who, NamedRequest.TAG, Collections.nCopies(times, NamedRequest.payloadOf(command)))
+    void repeat(Identity sender, int times, Command<?> command) {
+        harness.executeTogether(sender, NamedRequest.TAG, Collections.nCopies(times, NamedRequest.payloadOf(command)))
                 .forEach(MarketBench::done);
     }
 
-    /** Lets people do something in turn, under keys that cost nothing. */
+    /** Runs an action for many fresh keys in turn. */
     void crowd(int people, BiConsumer<MarketClient, Integer> deed) {
         for (int i = 0; i < people; i++) {
             deed.accept(client(ServiceHarness.identity("somebody " + i)), i);

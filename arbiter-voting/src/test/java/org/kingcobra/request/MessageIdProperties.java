@@ -25,7 +25,7 @@ class MessageIdProperties {
     }
 
     @Property
-    void whateverParsesIsWrittenTheSameAgain(@ForAll String text) {
+    void anyTextThatParsesIsFormattedIdentically(@ForAll String text) {
         MessageHeader.parse("REQUEST:" + text).ifPresent(header -> assertEquals("REQUEST:" + text, header.toString()));
         MessageHeader.parse(text).ifPresent(header -> assertEquals(text, header.toString()));
     }

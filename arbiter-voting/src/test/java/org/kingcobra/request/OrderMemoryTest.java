@@ -18,7 +18,7 @@ import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Wallet;
 
-/** Orders are written down as payments are. */
+/** The wallet records orders as it records payments. */
 class OrderMemoryTest {
     private final MarketBench bench = MarketBench.withSally();
     private final List<ByteString> disk = new ArrayList<>();
@@ -74,7 +74,7 @@ class OrderMemoryTest {
         assertEquals(70, bench.balance(BELLA));
     }
 
-    /** The same order again meets a refusal: the first may be on its way. */
+    /** The retry is not sent, but the first attempt may still be on its way. */
     @Test
     void anOrderWhoseOutcomeIsOpenKeepsItsCoins() {
         UnreliableClient client = program();

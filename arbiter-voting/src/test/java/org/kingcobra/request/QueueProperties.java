@@ -36,7 +36,7 @@ class QueueProperties {
         ADVANCE
     }
 
-    /** One thing that one client does; what {@code number} means depends on it. */
+    /** One action of one client. The meaning of {@code number} depends on the action. */
     private record Deed(Kind kind, int client, int number) {}
 
     private record Held(int client, long until) {}

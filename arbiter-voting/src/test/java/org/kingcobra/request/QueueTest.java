@@ -107,7 +107,7 @@ class QueueTest {
     }
 
     @Test
-    void everyQueueHasRoomForSoManyBytesHoweverFullTheOthersAre() {
+    void everyQueueKeepsItsCapacityWhenTheOthersAreFull() {
         ByteString large = ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES]);
         int fit = MarketLimits.QUEUE_BYTES / (MarketLimits.BODY_BYTES + MarketLimits.MESSAGE_OVERHEAD_BYTES);
         done(bella.create("work", MarketLimits.QUEUE_ITEMS));

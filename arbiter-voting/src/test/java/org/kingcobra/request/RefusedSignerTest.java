@@ -16,8 +16,8 @@ import org.kingcobra.mac.MacTransaction;
 class RefusedSignerTest {
     private final MarketBench bench = MarketBench.empty();
 
-    private MacClient wallet(Identity who) {
-        return new MacClient(bench.harness.client(who));
+    private MacClient wallet(Identity sender) {
+        return new MacClient(bench.harness.client(sender));
     }
 
     @Test

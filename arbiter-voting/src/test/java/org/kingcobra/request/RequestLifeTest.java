@@ -40,7 +40,7 @@ class RequestLifeTest {
     private final MarketBench bench = MarketBench.withSally();
 
     @Test
-    void theMoneyIsInEscrowFromTheRequestOnAndTheProvidersFromTheReplyOn() {
+    void thePriceIsInEscrowUntilTheReplyPaysTheProvider() {
         ServiceRequest open = bench.published(1);
         assertEquals(RequestState.OPEN, open.state());
         assertEquals(70, bench.balance(BELLA));
@@ -73,7 +73,7 @@ class RequestLifeTest {
     }
 
     @Test
-    void whatOneAdvanceOfTimeLeavesOverdueTakesNoReplyAndComesBackByAnybodysCommandOrTheNextAdvance() {
+    void anOverdueRequestTakesNoReplyAndIsRefundedByAnyCommandOrTheNextAdvance() {
         List<ServiceRequest> open = manyPaidRequests();
         bench.harness.advanceTo(START + HOUR);
         List<ServiceRequest> left =
@@ -181,9 +181,9 @@ class RequestLifeTest {
         assertEquals(70, bench.balance(BELLA));
     }
 
-    /** Boris has filled half of the places for escrows with one penny each. */
+    /** Boris has filled half of the table of escrows with one penny each. */
     @Test
-    void aCheapOrderFindsAPlaceThoughSmallEscrowsCrowdTheLedger() {
+    void aCheapOrderIsAcceptedAlthoughSmallEscrowsCrowdTheLedger() {
         var budget = new LedgerConfiguration.Budget(250, 1_000_000, 10, 24 * HOUR);
         MarketBench crowded =
                 MarketBench.withoutMoney(new LedgerConfiguration(MINT.id(), 1_000_000, List.of(1L), budget));
@@ -212,7 +212,7 @@ class RequestLifeTest {
     }
 
     @Test
-    void whatTheServicesAboveRefuseHasNotHappenedToMoneyOrGoods() {
+    void aRefusalByAServiceAboveMovesNeitherMoneyNorGoods() {
         ServiceRequest open = bench.published(1);
         bench.witness().veto(RequestService.RequestEnded.class);
         bench.refused(CoreStatus.RESULT_TOO_LARGE, () -> bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
@@ -244,7 +244,7 @@ class RequestLifeTest {
     }
 
     @Test
-    void thoseWhoOfferATypeHearEveryRequestOfIt() {
+    void providersOfATypeReceiveEveryRequestOfIt() {
         List<ServiceRequest> heard = new ArrayList<>();
         bench.client(SALLY).onRequests(HAIRCUT, heard::add);
         ServiceRequest open = bench.published(1);

@@ -33,7 +33,7 @@ import org.kingcobra.mac.Money;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
-/** Random lives of requests: money and goods change hands together or not at all. */
+/** Random histories of requests: money and goods change hands together or not at all. */
 class RequestProperties {
     private static final List<Identity> BUYERS = List.of(BELLA, BORIS);
     private static final List<Identity> SELLERS = List.of(SALLY, SIMON);
@@ -51,7 +51,7 @@ class RequestProperties {
 
     private record Deed(Kind kind, int buyer, int seller, int number) {}
 
-    /** What happened so far, as the outside sees it. */
+    /** The history so far, as a client sees it. */
     private static final class Story {
         private final MarketBench bench;
         private final List<RequestId> requests = new ArrayList<>();
@@ -163,7 +163,7 @@ class RequestProperties {
     }
 
     @Property(tries = 150, edgeCases = EdgeCasesMode.NONE)
-    void neverIsMoneyGoneWithoutGoodsOrGoodsWithoutMoney(@ForAll("deeds") List<Deed> deeds) {
+    void moneyAndGoodsMoveTogetherOrNotAtAll(@ForAll("deeds") List<Deed> deeds) {
         Story story = new Story();
         for (Deed deed : deeds) {
             story.happens(deed);
@@ -189,7 +189,7 @@ class RequestProperties {
     }
 
     @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
-    void aRestoredReplicaGoesOnLikeTheOneItWasCopiedFrom(
+    void aRestoredReplicaContinuesLikeItsOriginal(
             @ForAll("deeds") List<Deed> before, @ForAll("deeds") List<Deed> after) {
         Story original = new Story();
         before.forEach(original::happens);

@@ -73,7 +73,7 @@ class RequestStatusTest {
     }
 
     @Test
-    void whatNobodyOffersCannotBeBought() {
+    void aTypeWithoutOffersCannotBeBought() {
         done(sally.defineType(MASSAGE, "massage"));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(MASSAGE, 99)));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(to(SIMON.id(), 30, 0, coins(1, 3))));
@@ -115,7 +115,7 @@ class RequestStatusTest {
     }
 
     @Test
-    void whatTheLedgerDoesNotHoldBuysNothing() {
+    void coinsThatTheLedgerCannotLockBuyNothing() {
         bench.refused(MarketStatus.PAYMENT_NOT_HELD, () -> bella.request(to(SALLY.id(), 30, 0, coins(11, 3))));
         CoinId twice = new CoinId(1);
         bench.refused(
@@ -126,7 +126,7 @@ class RequestStatusTest {
     }
 
     @Test
-    void oneBuyerCannotCrowdOutTheOthersAndEveryEndMakesRoom() {
+    void oneBuyerCannotCrowdOutTheOthersAndEveryEndFreesItsQuota() {
         MarketClient simon = bench.client(SIMON);
         done(simon.offer(HAIRCUT, "free-cuts", 0, HOUR));
         ServiceRequest last = done(bella.request(to(SIMON.id(), 0, 0, List.of())));

@@ -52,7 +52,7 @@ class SuggestionTest {
 
     @Test
     @Tag("full")
-    void aDecisionIsForGoodAlsoWhenItIsForgotten() {
+    void aDecisionIsFinalEvenAfterItIsForgotten() {
         for (int i = 1; i <= MarketLimits.DECIDED_SUGGESTIONS + 1; i++) {
             done(bella.suggest("number " + i));
             done(authority.decide(i, true, "fine"));

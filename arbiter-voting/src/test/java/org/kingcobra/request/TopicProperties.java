@@ -22,7 +22,7 @@ import org.kingcobra.request.MarketEvents.TopicMessage;
 class TopicProperties {
     private static final List<Identity> PUBLISHERS = List.of(BELLA, BORIS, SALLY);
 
-    // M-REQ-04: every subscriber sees the same sequence, FIFO per publisher, no loss, no duplicate
+    // Every subscriber sees the same sequence, in FIFO order for each publisher, without loss or duplicates.
     @Property(tries = 100)
     void numbersHaveNoGapSubscribersSeeOneSequenceAndPublishersKeepTheirOrder(
             @ForAll @Size(max = 40) List<@IntRange(max = 5) Integer> script) {

@@ -22,7 +22,7 @@ class TopicTest {
     private final TopicClient boris = bench.client(BORIS).topics();
 
     @Test
-    void aSubscriberHearsByPushWhatSheCanAlsoFetch() {
+    void pushedAndFetchedMessagesAreEqual() {
         done(bella.create("news"));
         assertEquals(1, done(boris.subscribe("news")));
         List<TopicMessage> pushed = new ArrayList<>();
@@ -50,7 +50,7 @@ class TopicTest {
     }
 
     @Test
-    void oneSubscribesOnceAndMustSubscribeToFetch() {
+    void aClientSubscribesOnceAndMustSubscribeToFetch() {
         done(bella.create("news"));
         bench.refused(MarketStatus.NOT_SUBSCRIBED, () -> boris.fetch("news", 1, 1));
         bench.refused(MarketStatus.NOT_SUBSCRIBED, () -> boris.unsubscribe("news"));
@@ -61,7 +61,7 @@ class TopicTest {
     }
 
     @Test
-    void whatIsRetainedIsBoundedInNumberAndTheFirstLeftIsNamed() {
+    void retentionIsBoundedInMessagesAndTheRefusalGivesTheOldest() {
         done(bella.create("news"));
         done(boris.subscribe("news"));
         publish(MarketLimits.RETAINED_MESSAGES + 3, ByteString.EMPTY);
@@ -74,7 +74,7 @@ class TopicTest {
     }
 
     @Test
-    void whatIsRetainedIsBoundedInBytes() {
+    void retentionIsBoundedInBytes() {
         done(bella.create("news"));
         done(boris.subscribe("news"));
         ByteString large = ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES]);

@@ -29,7 +29,7 @@ import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.typed.RequestSchema;
 import org.kingcobra.request.typed.TypedMarket;
 
-/** M-REQ-03: a request type has a schema and a handler. */
+/** A request type has a schema and a handler. */
 class TypedMarketTest {
     record City(String name) {}
 
@@ -116,7 +116,7 @@ class TypedMarketTest {
     }
 
     @Test
-    void aHandlerThatRefusesOrFailsDeclinesTheOrderAndGoesOn() {
+    void aHandlerThatRefusesOrFailsDeclinesTheOrderAndContinues() {
         serve(seller, 30, city -> switch (city.name()) {
             case "Atlantis" -> throw new RefusedException(Excuse.NO_STATION, "x".repeat(1_000));
             case "Babel" -> new Forecast("x".repeat(MarketLimits.BODY_BYTES), 0);

@@ -21,7 +21,7 @@ final class UnreliableClient implements Client {
     private final ServiceHarness harness;
     private final Identity identity;
 
-    /** What the next operation meets at the call: it is not sent. */
+    /** The exception that the next operation throws before it is sent. */
     Optional<RuntimeException> refusal = Optional.empty();
     /** Whether the next answer is lost on its way. */
     boolean losesAnswer;

@@ -12,7 +12,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.request.ServiceRequest.RequestState;
 
-/** A service mounted above the market: hears everything, and refuses one kind of event if told to. */
+/** A service above the market that records all events, and can refuse one kind of event. */
 final class Witness implements Service {
     static final int TAG = 9;
     static final Mount MOUNT = new Mount(TAG, "witness", state -> new Witness());
@@ -39,7 +39,7 @@ final class Witness implements Service {
         vetoed = Optional.of(kind);
     }
 
-    /** The requests that it has heard to end in this state. */
+    /** The requests that have ended in this state. */
     List<RequestId> ended(RequestState state) {
         return heard(RequestService.RequestEnded.class).stream()
                 .map(RequestService.RequestEnded::request)

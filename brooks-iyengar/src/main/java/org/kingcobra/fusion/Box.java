@@ -24,7 +24,7 @@ public record Box(List<Interval> axes) {
         return axes.get(axis);
     }
 
-    /** Whether {@code other}, of as many axes, lies in this box. */
+    /** Whether {@code other} has the same number of axes, and lies in this box. */
     public boolean contains(Box other) {
         return dimensions() == other.dimensions()
                 && IntStream.range(0, dimensions()).allMatch(i -> axis(i).contains(other.axis(i)));

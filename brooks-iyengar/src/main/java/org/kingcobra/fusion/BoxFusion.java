@@ -12,13 +12,17 @@ import org.kingcobra.fusion.BoxFusion.BoxResult.Tightness;
 import org.kingcobra.fusion.BoxFusion.BoxResult.TooFewReadings;
 
 /**
- * Fuses boxes: a point qualifies if at least N - tau boxes contain it (FUSION 5). Sensors whose box is not in the list
- * are absent and spend tau.
+ * Fuses boxes: a point qualifies if at least N - tau boxes contain it (FUSION 5). A sensor whose box is not in the list
+ * is absent, and counts against tau.
  */
 public final class BoxFusion {
     private BoxFusion() {}
 
-    /** The smallest box around all qualifying points of the plane, in O(N log N); expects boxes of two axes. */
+    /**
+     * Computes the smallest box around all qualifying points of the plane, in O(N log N).
+     *
+     * @throws IllegalArgumentException unless each box has two axes, and there is at most one box for each sensor
+     */
     public static BoxResult fusePlane(FusionParameters parameters, List<Box> present) {
         requireShape(parameters, present, 2);
         if (present.size() < parameters.needed()) {
@@ -39,8 +43,12 @@ public final class BoxFusion {
     }
 
     /**
-     * The product of the bounds of each axis, for any number of axes. Contains every qualifying point, yet may be
-     * larger than needed, and may exist although no point qualifies; it says so by {@link Tightness#OUTER_BOUND}.
+     * Computes the product of the bounds of each axis, for any number of axes. It contains every qualifying point. It
+     * may be larger than needed, and may exist although no point qualifies, which {@link Tightness#OUTER_BOUND}
+     * indicates.
+     *
+     * @throws IllegalArgumentException if the boxes differ in their number of axes, or there are more boxes than
+     *     sensors
      */
     public static BoxResult outerBound(FusionParameters parameters, List<Box> present) {
         int dimensions = present.isEmpty() ? 1 : present.get(0).dimensions();
@@ -87,8 +95,8 @@ public final class BoxFusion {
     }
 
     /**
-     * Sweeps a line along {@code axis}; the tree knows how often each place of the line is covered. The overlap never
-     * rises between two endpoints, so endpoints of either axis are all that needs looking at.
+     * Sweeps a line along {@code axis}, while a tree counts how often each coordinate of the line is covered. The
+     * overlap never rises between two endpoints, so only endpoints need to be checked.
      */
     private static Extent extent(List<Box> boxes, int axis, int needed) {
         int across = 1 - axis;
@@ -125,7 +133,7 @@ public final class BoxFusion {
         return boxes.stream().sorted(Comparator.comparingLong(key)).toList();
     }
 
-    /** The line while it moves. */
+    /** The state of the sweep line. */
     private static final class LineSweep {
         private final long[] coordinates;
         private final int across;
@@ -147,7 +155,7 @@ public final class BoxFusion {
         }
     }
 
-    /** Where along one axis points qualify, and the largest overlap seen. */
+    /** The range of one axis in which points qualify, and the largest overlap so far. */
     private static final class Extent {
         private int maxOverlap;
         private long lo;
@@ -168,7 +176,7 @@ public final class BoxFusion {
         }
     }
 
-    /** What a round of boxes gave; the outcomes are tested in the order in which they stand here. */
+    /** The result of fusing boxes. The outcomes are tested in the order of their declaration. */
     public sealed interface BoxResult {
         <R> R match(Cases<R> cases);
 
@@ -186,13 +194,13 @@ public final class BoxFusion {
             /** The smallest box around all qualifying points. */
             EXACT,
             /**
-             * A box that contains every qualifying point, perhaps with room to spare, and even if no point qualifies at
-             * all.
+             * A box that contains every qualifying point, possibly larger than needed. It may exist although no point
+             * qualifies.
              */
             OUTER_BOUND
         }
 
-        /** Fewer boxes came than a qualifying point needs. */
+        /** There are fewer boxes than a qualifying point needs. */
         record TooFewReadings(int present, int needed) implements BoxResult {
             @Override
             public <R> R match(Cases<R> cases) {
@@ -208,7 +216,7 @@ public final class BoxFusion {
             }
         }
 
-        /** {@code maxOverlap} is exact where the bounds are, and else an upper limit. */
+        /** The boxes were fused. {@code maxOverlap} is exact if the bounds are, and otherwise an upper limit. */
         record Fused(Box bounds, Tightness tightness, int maxOverlap, int present) implements BoxResult {
             @Override
             public <R> R match(Cases<R> cases) {

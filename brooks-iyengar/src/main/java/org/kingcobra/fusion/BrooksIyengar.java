@@ -16,16 +16,21 @@ import org.kingcobra.fusion.FusionResult.TooFewReadings;
 /**
  * Fuses one round of sensor reports into guaranteed bounds, a point estimate and accusations.
  *
- * <p>A point qualifies if at least N - tau readings cover it; the bounds are the hull of the qualifying points
- * (Marzullo, TOCS 1990), the published estimate averages their regions (Brooks and Iyengar, IEEE Computer, June
- * 1996). If at most tau sensors are faulty, the bounds contain the true value and nobody honest is accused. The
- * conventions on ties, isolated points and rounding are those of {@link Region}, {@link Estimator} and
- * {@link Estimate}; results do not depend on the order of the sensors, except that accusations go by index.
+ * <p>A point qualifies if at least N - tau readings cover it. The bounds are the hull of the qualifying points
+ * (Marzullo, TOCS 1990). The published estimate averages their regions (Brooks and Iyengar, IEEE Computer, June 1996).
+ * If at most tau sensors are faulty, the bounds contain the true value and no honest sensor is accused.
+ *
+ * <p>{@link Region}, {@link Estimator} and {@link Estimate} define ties, isolated points and rounding. Results do not
+ * depend on the order of the sensors, except that accusations use their indexes.
  */
 public final class BrooksIyengar {
     private BrooksIyengar() {}
 
-    /** Fuses the reports of sensors 0 to N - 1; expects exactly one for each sensor. */
+    /**
+     * Fuses the reports of sensors 0 to N - 1.
+     *
+     * @throws IllegalArgumentException unless there is exactly one report for each sensor
+     */
     public static FusionResult fuse(FusionParameters parameters, List<SensorReport> reports, Estimator estimator) {
         return fuse(parameters, reports, estimator, new FusionScratch(parameters.sensors()));
     }
@@ -60,14 +65,14 @@ public final class BrooksIyengar {
     }
 
     /**
-     * How much wider every reading would have to be for a point to qualify, half of it on each side; 0 or less if one
-     * does already. Empty if fewer readings came than a point needs.
+     * How much wider every reading would have to be for a point to qualify, with half of it on each side. It is 0 or
+     * less if a point already qualifies, and empty if there are fewer than N - tau readings.
      */
     public static OptionalLong widthMissing(FusionParameters parameters, List<Interval> readings) {
         int needed = parameters.needed();
         PriorityQueue<Long> largestHighs = new PriorityQueue<>(needed + 1);
         OptionalLong missing = OptionalLong.empty();
-        // of the readings that start up to here, those that end last are the first to meet
+        // Among the readings that have started, those that end last are the first to overlap.
         for (Interval reading : readings.stream().sorted().toList()) {
             largestHighs.add(reading.hi());
             if (largestHighs.size() > needed) {

@@ -1,9 +1,12 @@
 package org.kingcobra.fusion;
 
-/** How often each of a row of slots is covered: adds to a range and knows the maximum, each in O(log slots). */
+/**
+ * A segment tree that counts how often each slot is covered. Adding to a range and finding the maximum take O(log
+ * slots).
+ */
 final class CoverTree {
     private final int slots;
-    /** The maximum below a node, without what was added to its ancestors. */
+    /** The maximum below a node, without the amounts added to its ancestors. */
     private final int[] maximum;
 
     private final int[] pending;

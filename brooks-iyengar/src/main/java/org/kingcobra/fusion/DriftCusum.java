@@ -1,9 +1,11 @@
 package org.kingcobra.fusion;
 
 /**
- * Page's two-sided cumulative sum over one sensor's deviations from the others, in half-widths of its reading (Page 1954; FUSION 8).
- * It finds a bias too small to leave the regions. That is a note for the owner of the sensors and no offence: an interval may hold the
- * truth anywhere, and a sensor beside a window always reads lower. State is in millionths of a half-width.
+ * Page's two-sided cumulative sum of one sensor's deviations from the others (Page 1954; FUSION 8). It finds a bias
+ * that is too small to leave the regions. Both sums are in millionths of a half-width of the sensor's reading.
+ *
+ * <p>Drift is a hint for the channel's owner, not an offence. An interval may hold the true value anywhere, and a
+ * sensor beside a window always reads lower.
  */
 public record DriftCusum(long aboveMicros, long belowMicros) {
     /** k = 0.35 half-widths: half of the smallest bias worth finding. */
@@ -12,10 +14,10 @@ public record DriftCusum(long aboveMicros, long belowMicros) {
     /** h = 3 half-widths: while a sum is beyond it, the sensor drifts. */
     public static final long DRIFTS_ABOVE_MICROS = 3_000_000;
 
-    /** Sums stop growing here, so that a sensor that was put right drifts no more after nine rounds. */
+    /** The cap of the sums, so that a repaired sensor stops drifting within nine rounds. */
     public static final long SUM_MAX_MICROS = 2 * DRIFTS_ABOVE_MICROS;
 
-    /** A single reading counts no more than this, however wild: a spike is no drift. */
+    /** The cap of one reading's deviation, so that a single spike does not count as drift. */
     public static final long DEVIATION_MAX_MICROS = 2_000_000;
 
     private static final long ONE_MICROS = 1_000_000;
@@ -27,6 +29,7 @@ public record DriftCusum(long aboveMicros, long belowMicros) {
         }
     }
 
+    /** The state before any reading. */
     public static DriftCusum start() {
         return new DriftCusum(0, 0);
     }
@@ -34,21 +37,23 @@ public record DriftCusum(long aboveMicros, long belowMicros) {
     /**
      * The state after one more round.
      *
-     * @param reference lies around what the others measured: the fault-tolerant interval, whose middle faulty sensors cannot drag
-     *     further than honest readings reach
+     * @param reference the round's fault-tolerant interval, whose middle faulty sensors cannot drag beyond the honest
+     *     readings
      */
     public DriftCusum next(Interval reading, Interval reference) {
         long deviation = deviationMicros(reading, reference);
         return new DriftCusum(advance(aboveMicros, deviation), advance(belowMicros, -deviation));
     }
 
+    /** Whether a sum exceeds {@link #DRIFTS_ABOVE_MICROS}. */
     public boolean isDrifting() {
         return Math.max(aboveMicros, belowMicros) > DRIFTS_ABOVE_MICROS;
     }
 
     /**
-     * From the middle of the reference to that of the reading, in half-widths of the reading, towards 0. Computed from the sums of the
-     * ends: a rounded middle would lean to one side by up to half a unit, which is much for narrow readings.
+     * The distance from the middle of the reference to that of the reading, in half-widths of the reading, rounded
+     * towards 0. It uses the sums of the ends, because a rounded middle is biased by up to half a unit, which matters
+     * for narrow readings.
      */
     static long deviationMicros(Interval reading, Interval reference) {
         long offset = Math.subtractExact(reading.lo() + reading.hi(), reference.lo() + reference.hi());

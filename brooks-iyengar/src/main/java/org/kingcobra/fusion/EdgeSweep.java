@@ -44,7 +44,7 @@ final class EdgeSweep {
             }
             if (opened + 1 - closed >= overlap) {
                 first = first.isPresent() ? first : Optional.of(lows[opened]);
-                // of those that cover this start, all but overlap - 1 must end before the last point does
+                // Of the readings that cover this start, all but overlap - 1 must end before the last point.
                 last = highs[opened + 1 - overlap];
             }
         }

@@ -1,15 +1,15 @@
 package org.kingcobra.fusion;
 
 /**
- * How one point is drawn from a round. No estimate is ever grounds for an accusation (FUSION 4.4).
+ * The method that derives a point estimate from a round. No estimate is ever grounds for an accusation (FUSION 4.4).
  *
- * <p>A machine that acts on the value takes {@link #BOUNDS_MIDPOINT}: faulty sensors cannot move it further from the
- * truth than an honest sensor may be. {@link #errorMax} has the limit of each estimator.
+ * <p>A machine that acts on the value should use {@link #BOUNDS_MIDPOINT}: faulty sensors cannot move it further from
+ * the truth than an honest sensor may be. {@link #errorMax} has the limit of each estimator.
  */
 public enum Estimator {
     /**
-     * The published one: midpoints of the regions, weighted by overlap. Ignores length, so a faulty sensor inside the
-     * good region can drag it towards an end of the bounds.
+     * The published estimator: the midpoints of the regions, weighted by overlap. It ignores their length, so a faulty
+     * sensor inside the good region can drag it towards an end of the bounds.
      */
     BI_MIDPOINT,
     /** The mean position over the regions, each point weighted by its overlap. */
@@ -17,8 +17,8 @@ public enum Estimator {
     /** The middle of the bounds. */
     BOUNDS_MIDPOINT,
     /**
-     * The middle of the fault-tolerant interval of Schmid and Schossmaier (2001). Moves no further than its inputs do;
-     * may lie outside the bounds.
+     * The middle of the fault-tolerant interval of Schmid and Schossmaier (2001). It moves no further than its inputs
+     * do, and may lie outside the bounds.
      */
     FTI_MIDPOINT,
     /** The median of the readings' midpoints; may lie outside the bounds. */
@@ -26,7 +26,7 @@ public enum Estimator {
 
     /**
      * How far the exact estimate can be from the true value while at most tau sensors are faulty or missing, in
-     * half-widths of the widest honest reading. Proven, and no smaller number would do (FUSION 4.4).
+     * half-widths of the widest honest reading. The bound is proven and tight (FUSION 4.4).
      */
     public Fraction errorMax(FusionParameters parameters) {
         long tau = parameters.tau();

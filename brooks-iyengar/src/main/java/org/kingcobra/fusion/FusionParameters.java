@@ -7,10 +7,10 @@ package org.kingcobra.fusion;
  * <p>{@code 2 * tau < sensors} always holds: otherwise the fused bounds need not lie in any honest interval (FUSION 4).
  */
 public record FusionParameters(int sensors, int tau) {
-    /** Most sensors of one channel; keeps every weight and denominator far inside a long. */
+    /** The most sensors of one channel, which keeps every weight and denominator well within a {@code long}. */
     public static final int SENSORS_MAX = 1_000_000;
 
-    /** What a configuration may be refused for, in order of precedence. */
+    /** The result of checking the parameters, in order of precedence. */
     public enum Status {
         LEGAL,
         NO_SENSORS,
@@ -27,7 +27,7 @@ public record FusionParameters(int sensors, int tau) {
         }
     }
 
-    /** Tells whether {@code new FusionParameters(sensors, tau)} would be accepted, without throwing. */
+    /** Checks the arguments of the constructor, without throwing. */
     public static Status check(int sensors, int tau) {
         if (sensors < 1) {
             return Status.NO_SENSORS;
@@ -41,7 +41,7 @@ public record FusionParameters(int sensors, int tau) {
         return tau > (sensors - 1) / 2 ? Status.TAU_NOT_BELOW_HALF_OF_SENSORS : Status.LEGAL;
     }
 
-    /** The overlap from which a point qualifies. */
+    /** The least overlap at which a point qualifies: N - tau. */
     public int needed() {
         return sensors - tau;
     }

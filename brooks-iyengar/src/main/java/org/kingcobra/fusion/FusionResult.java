@@ -2,7 +2,7 @@ package org.kingcobra.fusion;
 
 import java.util.List;
 
-/** What one round gave. The outcomes are tested in the order of {@link Outcome}, and exactly one holds. */
+/** The result of one round. The outcomes are tested in the order of {@link Outcome}, and exactly one holds. */
 public sealed interface FusionResult {
     /** The name of each kind of result, in the order in which they are tested (FUSION 7). */
     enum Outcome {
@@ -16,7 +16,7 @@ public sealed interface FusionResult {
 
     Outcome outcome();
 
-    /** Those whom this round gives evidence against, by ascending index; empty where nobody may be accused. */
+    /** The sensors that this round gives evidence against, by ascending index. */
     List<Accused> accused();
 
     /** One branch for each outcome. */
@@ -30,9 +30,7 @@ public sealed interface FusionResult {
         R fused(Fused result);
     }
 
-    /**
-     * Nothing came from more than tau sensors, so no point can qualify. {@code present} counts the usable readings.
-     */
+    /** More than tau sensors did not report, so no point can qualify. {@code present} counts the usable readings. */
     record TooFewReadings(int present, int needed) implements FusionResult {
         @Override
         public <R> R match(Cases<R> cases) {
@@ -91,8 +89,11 @@ public sealed interface FusionResult {
     }
 
     /**
-     * {@code bounds} contain the true value if at most {@code tau} sensors are faulty; {@code regions} lists every
-     * qualifying piece and isolated point from left to right; {@code present} counts the usable readings.
+     * The readings were fused.
+     *
+     * @param bounds contain the true value if at most {@code tau} sensors are faulty
+     * @param regions every qualifying piece and isolated point, from left to right
+     * @param present the number of usable readings
      */
     record Fused(
             Interval bounds,
@@ -119,7 +120,7 @@ public sealed interface FusionResult {
         }
     }
 
-    /** A point estimate, rounded half-even to the channel's unit, under the name of the estimator that gave it. */
+    /** A point estimate, rounded half-even to the channel's unit, with the estimator that computed it. */
     record Estimate(Estimator estimator, long value) {}
 
     /** One sensor, by its index from 0, and the class of the evidence against it. */
@@ -143,6 +144,7 @@ public sealed interface FusionResult {
             }
         }
 
+        /** Whether the region is a single point. */
         public boolean isIsolatedPoint() {
             return lo == hi;
         }

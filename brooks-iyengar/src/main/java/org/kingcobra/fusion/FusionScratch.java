@@ -4,12 +4,13 @@ import java.util.Arrays;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
 /**
- * A reusable workspace that fuses columns of readings without allocating, in O(N + tau log tau).
+ * A reusable workspace that fuses columns of readings without allocating, in O(N + tau log tau). It is not thread-safe.
  *
- * <p>The caller owns it; it is not safe for two threads. What the accessors return belongs to the last fusion and is
- * defined only if that was {@link Outcome#FUSED}, except {@link #maxOverlap()}, which is also defined after
- * {@link Outcome#NO_QUORUM}. Two cases allocate all the same: {@link Estimator#LENGTH_WEIGHTED} over bounds so wide
- * that its numerator passes 128 bits, and the library sort of more than 4,000 selected endpoints.
+ * <p>The accessors describe the last fusion, and are defined only if its outcome was {@link Outcome#FUSED}.
+ * {@link #maxOverlap()} is also defined after {@link Outcome#NO_QUORUM}.
+ *
+ * <p>Two cases do allocate: {@link Estimator#LENGTH_WEIGHTED} if its numerator exceeds 128 bits, and the library's sort
+ * of more than 4,000 selected endpoints.
  */
 public final class FusionScratch {
     private final int sensorsMax;
@@ -34,9 +35,12 @@ public final class FusionScratch {
     }
 
     /**
-     * Fuses the first {@code present} readings {@code [lows[i], highs[i]]}; the other sensors are absent and spend
-     * tau. Tells apart no reasons for absence: never answers {@link Outcome#ASSUMPTION_VIOLATED}. The columns are
-     * left unchanged. Throws {@link IllegalArgumentException} if a reading is no legal {@link Interval}.
+     * Fuses the first {@code present} readings {@code [lows[i], highs[i]]}, and leaves the columns unchanged. The other
+     * sensors are absent, and count against tau. All absences are alike here, so it never returns
+     * {@link Outcome#ASSUMPTION_VIOLATED}.
+     *
+     * @throws IllegalArgumentException if a reading is not a legal {@link Interval}, or the readings do not fit the
+     *     parameters or this workspace
      */
     public Outcome fuse(FusionParameters parameters, long[] lows, long[] highs, int present, Estimator with) {
         requireFit(parameters, Math.min(lows.length, highs.length), present);
@@ -82,7 +86,7 @@ public final class FusionScratch {
         return Outcome.FUSED;
     }
 
-    /** Draws the point of the regions that the last sweep left. */
+    /** Computes the estimate from the regions of the last sweep. */
     void finish(FusionParameters parameters, Estimator with) {
         maxOverlap = regions.maxOverlap();
         estimator = with;
@@ -133,7 +137,7 @@ public final class FusionScratch {
         return negativeIfIllegal;
     }
 
-    /** The same by partitioning, for longer tails. */
+    /** As {@link #insertTails}, by partitioning, for longer tails. */
     private long selectTails(long[] lows, long[] highs, int present, int tail) {
         long negativeIfIllegal = 0;
         for (int i = 0; i < present; i++) {
@@ -149,8 +153,8 @@ public final class FusionScratch {
     }
 
     /**
-     * Legality as the sign of one word, so that the loops need no branch for it: with lo within the limit and hi not
-     * above it, hi - lo cannot wrap around.
+     * Returns a negative number for an illegal reading, so that the loops need no branch. If lo is within the limit and
+     * hi is not above it, hi - lo cannot overflow.
      */
     private static long negativeIfIllegal(long lo, long hi) {
         return (Interval.LIMIT + lo) | (Interval.LIMIT - lo) | (Interval.LIMIT - hi) | (hi - lo);
@@ -197,29 +201,34 @@ public final class FusionScratch {
         setMedian(lowerValue, lowWork[upper], present);
     }
 
-    /** From the one or two middle values of lo + hi, each twice a midpoint. */
+    /** Sets the median from the one or two middle values of lo + hi, each of which is twice a midpoint. */
     private void setMedian(long lowerSum, long upperSum, int present) {
         boolean odd = present % 2 == 1;
         medianNumerator = odd ? upperSum : lowerSum + upperSum;
         medianDenominator = odd ? 2 : 4;
     }
 
+    /** The lowest qualifying point. */
     public long boundLo() {
         return regions.boundLo();
     }
 
+    /** The highest qualifying point. */
     public long boundHi() {
         return regions.boundHi();
     }
 
+    /** The point estimate, rounded half-even. */
     public long estimate() {
         return estimate;
     }
 
+    /** The largest number of readings that cover one point. */
     public int maxOverlap() {
         return maxOverlap;
     }
 
+    /** The number of regions. They are indexed from 0, from left to right. */
     public int regionCount() {
         return regions.count();
     }
@@ -232,6 +241,7 @@ public final class FusionScratch {
         return regions.hi(region);
     }
 
+    /** The number of readings that cover a region. */
     public int regionWeight(int region) {
         return regions.weight(region);
     }

@@ -3,10 +3,10 @@ package org.kingcobra.fusion;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
 /**
- * The latest reading of every sensor of a channel, ready to be fused again whenever one of them changes: O(log N) and
- * a move of memory for the change, O(tau) for the fusion. Equal in every output to fusing the same readings afresh.
+ * Keeps the latest reading of every sensor of a channel, for fusing again after each change. A change takes O(log N)
+ * and one move of memory, and a fusion takes O(tau). The results equal those of fusing the same readings from scratch.
  *
- * <p>The caller owns it; it is not safe for two threads. Nothing is allocated after construction.
+ * <p>It is not thread-safe, and allocates nothing after its construction.
  */
 public final class FusionWindow {
     private final FusionParameters parameters;
@@ -31,7 +31,11 @@ public final class FusionWindow {
         sums = new SortedColumn(sensors);
     }
 
-    /** Sets or replaces the reading of a sensor; throws {@link IllegalArgumentException} on an illegal interval. */
+    /**
+     * Sets or replaces the reading of a sensor.
+     *
+     * @throws IllegalArgumentException if the reading is not a legal {@link Interval}
+     */
     public void report(int sensor, long lo, long hi) {
         Interval.Status status = Interval.check(lo, hi);
         if (status != Interval.Status.LEGAL) {
@@ -52,7 +56,7 @@ public final class FusionWindow {
         isPresent[sensor] = true;
     }
 
-    /** Takes back the reading of a sensor, if there is one; it is absent from then on. */
+    /** Removes the reading of a sensor, if there is one. The sensor is then absent. */
     public void withdraw(int sensor) {
         if (isPresent[sensor]) {
             lows.remove(lowOf[sensor]);
@@ -62,11 +66,14 @@ public final class FusionWindow {
         }
     }
 
+    /** The number of sensors that have a reading. */
     public int present() {
         return lows.size();
     }
 
-    /** Fuses what is there, with the outcomes of {@link FusionScratch#fuse}; the details are in {@link #result()}. */
+    /**
+     * Fuses the current readings, with the outcomes of {@link FusionScratch#fuse}. {@link #result()} has the details.
+     */
     public Outcome fuse(Estimator estimator) {
         Outcome outcome = scratch.fuseSorted(parameters, lows, highs, sums);
         if (outcome == Outcome.FUSED) {

@@ -9,7 +9,7 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
     /** The largest magnitude of an end: a value and a half-width of 10^12 each, in units of 10^-6. */
     public static final long LIMIT = 2_000_000_000_000_000_000L;
 
-    /** What an interval may be refused for, in order of precedence. */
+    /** The result of checking two ends, in order of precedence. */
     public enum Status {
         LEGAL,
         LOWER_END_ABOVE_UPPER_END,
@@ -28,7 +28,7 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
         return new Interval(value, value);
     }
 
-    /** Tells whether {@code new Interval(lo, hi)} would be accepted, without throwing. */
+    /** Checks the arguments of the constructor, without throwing. */
     public static Status check(long lo, long hi) {
         if (lo > hi) {
             return Status.LOWER_END_ABOVE_UPPER_END;
@@ -36,6 +36,7 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
         return lo < -LIMIT || hi > LIMIT ? Status.END_OUT_OF_RANGE : Status.LEGAL;
     }
 
+    /** The distance between the ends, which is 0 for a point. */
     public long width() {
         return hi - lo;
     }
@@ -48,7 +49,7 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
         return lo <= other.lo && other.hi <= hi;
     }
 
-    /** Touching intervals intersect in a point. */
+    /** Whether the intervals share a point. Intervals that touch do. */
     public boolean intersects(Interval other) {
         return lo <= other.hi && other.lo <= hi;
     }

@@ -4,7 +4,7 @@ import java.math.BigInteger;
 
 /**
  * The two estimators that average over regions. Sums run over distances from the lower bound, which keeps every term
- * non-negative and as small as the bounds are narrow.
+ * non-negative and no larger than the bounds require.
  */
 final class RegionEstimates {
     private final WideSum sum = new WideSum();

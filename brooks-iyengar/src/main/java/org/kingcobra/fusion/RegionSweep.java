@@ -7,9 +7,9 @@ import org.kingcobra.fusion.FusionResult.Region;
 /**
  * The elementary regions of one round, in reused arrays.
  *
- * <p>Let {@code slack} be tau minus the readings that did not come. A point qualifies if and only if at most
- * {@code slack} endpoints exclude it (a low above it or a high below it), so the {@code slack + 1} largest lows and
- * smallest highs decide everything (FUSION 4.1), and no qualifying point lies outside
+ * <p>Let {@code slack} be tau minus the missing readings. A point qualifies if and only if at most {@code slack}
+ * endpoints exclude it (a low above it or a high below it), so the {@code slack + 1} largest lows and smallest highs
+ * decide everything (FUSION 4.1), and no qualifying point lies outside
  * {@code F = [smallest of those lows, largest of those highs]}.
  */
 final class RegionSweep {
@@ -45,7 +45,7 @@ final class RegionSweep {
         while (high < size && highs[high] < x) {
             high++;
         }
-        // the overlap to the right of x, above what is needed
+        // The overlap to the right of x, minus the needed overlap.
         int surplus = -1 - high;
         while (high < size) {
             // starts before ends: a high still covers its own coordinate

@@ -54,7 +54,9 @@ final class Round {
         return proven;
     }
 
-    /** The proven ones and those whose reading meets no qualifying point of the fusion in {@code scratch}. */
+    /**
+     * The provably faulty sensors, and those whose reading meets no qualifying point of the fusion in {@code scratch}.
+     */
     List<Accused> accusedGiven(FusionScratch scratch) {
         List<Accused> accused = new ArrayList<>(proven);
         for (int i = 0; i < present; i++) {
@@ -66,7 +68,7 @@ final class Round {
         return accused;
     }
 
-    /** Files each report where it belongs; answers with the evidence that the report is by itself. */
+    /** Sorts each report into the columns or counts, and returns the fault that the report itself proves. */
     private final class Filing implements SensorReport.Cases<Optional<SensorFault>> {
         private int sensor;
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The neighbours of Brooks-Iyengar, for comparison: what they answer on the same readings, and where they lose the
- * true value (FUSION 2). Nothing in this package decides by them.
+ * Algorithms related to Brooks-Iyengar, for comparison on the same readings. Some of them can lose the true value
+ * (FUSION 2). The library bases no decision on them.
  */
 public final class ScalarAlgorithms {
     private ScalarAlgorithms() {}
@@ -18,7 +18,8 @@ public final class ScalarAlgorithms {
 
     /**
      * The smallest interval covered by the most readings, often called Marzullo's algorithm; the shortest wins a tie,
-     * then the leftmost. Needs no tau, and in general does not contain the true value. Expects at least one reading.
+     * then the leftmost. It needs no tau, and need not contain the true value. It throws an
+     * {@link IllegalArgumentException} for an empty list.
      */
     public static Overlap maxOverlap(List<Interval> readings) {
         requireSome(readings.size());
@@ -33,8 +34,8 @@ public final class ScalarAlgorithms {
     }
 
     /**
-     * The intersection algorithm of NTP (RFC 5905, 11.2.1): tolerates the fewest faults {@code f} below half for
-     * which the hull of the points of n - f readings leaves at most f midpoints outside. Can miss the true value.
+     * The intersection algorithm of NTP (RFC 5905, 11.2.1): tolerates the fewest faults {@code f} below half for which
+     * the hull of the points of n - f readings leaves at most f midpoints outside. It can miss the true value.
      */
     public static Optional<Interval> ntpIntersection(List<Interval> readings) {
         EdgeSweep sweep = new EdgeSweep(readings);
@@ -56,8 +57,8 @@ public final class ScalarAlgorithms {
     }
 
     /**
-     * F of Schmid and Schossmaier (2001): from the (tau + 1)-th largest low to the (tau + 1)-th smallest high; empty
-     * if that is inverted. Can exist although no point qualifies.
+     * F of Schmid and Schossmaier (2001): from the (tau + 1)-th largest low to the (tau + 1)-th smallest high; empty if
+     * that is inverted. It can exist although no point qualifies.
      */
     public static Optional<Interval> faultTolerantInterval(List<Interval> readings, int tau) {
         requireBetween(tau, readings.size() - 1);
@@ -82,7 +83,7 @@ public final class ScalarAlgorithms {
         return mean(selected);
     }
 
-    /** The mean of what is left without the tau lowest and highest values. */
+    /** The mean without the tau lowest and the tau highest values. */
     public static Fraction trimmedMean(List<Fraction> values, int tau) {
         return mean(trimmed(values, tau));
     }
@@ -97,11 +98,15 @@ public final class ScalarAlgorithms {
         Predicate<Fraction> acceptable = value ->
                 values.stream().filter(other -> isWithin(value, other, delta)).count() >= values.size() - tau;
         List<Fraction> accepted = values.stream().filter(acceptable).toList();
-        // replacing by the mean of the accepted ones and taking the mean of all is the mean of the accepted ones
+        // Replacing the other values by the mean of the accepted ones does not change that mean.
         return accepted.isEmpty() ? Optional.empty() : Optional.of(mean(accepted));
     }
 
-    /** The mean; expects at least one value. */
+    /**
+     * The arithmetic mean.
+     *
+     * @throws IllegalArgumentException for an empty list
+     */
     public static Fraction mean(List<Fraction> values) {
         requireSome(values.size());
         Fraction sum = new Fraction(BigInteger.ZERO, BigInteger.ONE);

@@ -2,7 +2,7 @@ package org.kingcobra.fusion;
 
 import java.util.Locale;
 
-/** Stops the replica on a defect of this package: a crash is tolerated by the group, a wrong result is not. */
+/** Halts the replica on a bug in this package. The group tolerates a crash, but not a wrong result. */
 final class SelfCheck {
     private SelfCheck() {}
 

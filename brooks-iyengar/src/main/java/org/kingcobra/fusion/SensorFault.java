@@ -1,26 +1,26 @@
 package org.kingcobra.fusion;
 
-/** The ladder of evidence against a sensor, strongest first (FUSION 7). There is never one "bad" flag. */
+/** The classes of evidence against a sensor, strongest first (FUSION 7). */
 public enum SensorFault {
-    /** Two different signed readings for one round: a proof whatever tau is. */
+    /** Two different signed readings for one round: a proof for any tau. */
     EQUIVOCATION,
-    /** A signed reading that breaks the channel's rules: a proof whatever tau is. */
+    /** A signed reading that breaks the channel's rules: a proof for any tau. */
     PROTOCOL_VIOLATION,
     /** The reading meets no qualifying point: a proof only if at most tau sensors are faulty. */
     DISJOINT_FROM_REGIONS,
-    /** Two readings exclude each other: at least one of the two is bad, and nobody alone is accused. */
+    /** Two readings exclude each other: at least one of the two is bad, so neither is accused. */
     DISJOINT_PAIR,
-    /** A sequential test over many rounds decided: advice. */
+    /** A sequential test over many rounds has raised an alarm. This is advice, not proof. */
     STATISTICAL,
-    /** Nothing came: counted, never merged with the others. */
+    /** The sensor did not report. Omissions are counted apart from the other classes. */
     OMISSION;
 
-    /** Whether the evidence convinces a third party without believing in tau. */
+    /** Whether the evidence convinces a third party that does not trust tau. */
     public boolean isProof() {
         return this == EQUIVOCATION || this == PROTOCOL_VIOLATION;
     }
 
-    /** What the class counts as when sanctions are decided: a claim that rests on tau is no more than statistical. */
+    /** The class that counts for sanctions. Evidence that depends on tau is only statistical. */
     public SensorFault forSanction() {
         return this == DISJOINT_FROM_REGIONS ? STATISTICAL : this;
     }

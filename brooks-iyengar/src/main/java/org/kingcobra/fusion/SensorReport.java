@@ -1,6 +1,6 @@
 package org.kingcobra.fusion;
 
-/** What one sensor contributed to one round. Everything but a {@link Reading} covers no point and spends tau. */
+/** One sensor's contribution to one round. Any report but a {@link Reading} covers no point, and counts against tau. */
 public sealed interface SensorReport {
     <R> R match(Cases<R> cases);
 
@@ -39,7 +39,7 @@ public sealed interface SensorReport {
         }
     }
 
-    /** Nothing came; never a reason to accuse. */
+    /** The sensor did not report. That is never a reason to accuse it. */
     enum Missing implements SensorReport {
         INSTANCE;
 
@@ -49,7 +49,7 @@ public sealed interface SensorReport {
         }
     }
 
-    /** Two different signed readings came for the round. */
+    /** The sensor signed two different readings for the round. */
     enum Equivocator implements SensorReport {
         INSTANCE;
 
@@ -59,7 +59,7 @@ public sealed interface SensorReport {
         }
     }
 
-    /** A signed reading came that breaks the rules of the channel. */
+    /** The sensor signed a reading that breaks the channel's rules. */
     enum Violator implements SensorReport {
         INSTANCE;
 

@@ -33,7 +33,7 @@ final class SortedColumn {
         size--;
     }
 
-    /** Exchanges one value for another, moving only what lies between the two places. */
+    /** Exchanges one value for another, and moves only the values between the two positions. */
     void replace(long oldValue, long newValue) {
         int from = indexOf(oldValue);
         int to = insertionPoint(newValue);

@@ -18,7 +18,7 @@ final class TailSelection {
         Arrays.sort(values, 0, wanted);
     }
 
-    /** Inserts into the ascending values before {@code slot}; what was in {@code slot} is overwritten. */
+    /** Inserts into the ascending values before {@code slot}, and overwrites that slot. */
     static void insert(long[] ascending, int slot, long value) {
         int to = slot;
         while (to > 0 && ascending[to - 1] > value) {

@@ -1,11 +1,11 @@
 /**
- * Brooks-Iyengar sensor fusion on closed intervals of scaled longs: guaranteed bounds, a named point estimate, and
- * classed evidence against faulty sensors. Pure functions and immutable values; the two caller-owned workspaces
- * ({@link org.kingcobra.fusion.FusionScratch} and {@link org.kingcobra.fusion.FusionWindow}) are the only mutable
- * types. Imports {@code java.base} only, and of that no clock, thread, random source or file.
+ * Brooks-Iyengar sensor fusion on closed intervals of scaled longs. It gives guaranteed bounds, a point estimate, and
+ * evidence against faulty sensors. All types are immutable, except the workspaces
+ * {@link org.kingcobra.fusion.FusionScratch} and {@link org.kingcobra.fusion.FusionWindow}. The package uses only
+ * {@code java.base}, and no clock, thread, random source or file.
  *
- * <p>Open {@link org.kingcobra.fusion.BrooksIyengar} first. What the results promise, and why, is in {@code docs/FUSION.md};
- * "FUSION 4" in a comment is its section 4.
+ * <p>Start with {@link org.kingcobra.fusion.BrooksIyengar}. {@code docs/FUSION.md} states and derives the guarantees,
+ * and "FUSION 4" in a comment refers to its section 4.
  */
 @NullMarked
 package org.kingcobra.fusion;

@@ -13,10 +13,10 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 class DetectionGoalsTest {
     private static final long SIGMA = 1_000_000;
 
-    /** What a simulated fleet found: shares of liars, shares of honest sensors. */
-    private record Found(double liars, double honest) {}
+    /** The findings in a simulated fleet, as shares of the faulty and of the honest sensors. */
+    private record Found(double faultySensors, double honest) {}
 
-    /** Counts sensors out of runs in which the last {@code tau} lie with a common bias, in sigmas by round. */
+    /** Counts sensors out of runs in which the last {@code tau} have a common bias, in sigmas by round. */
     private static final class Fleet {
         private final FusionParameters parameters;
         private final FusionScratch scratch;
@@ -54,9 +54,9 @@ class DetectionGoalsTest {
             return sample;
         }
 
-        /** Which share is provably disjoint at least once within the rounds. */
+        /** The share that is provably disjoint at least once within the rounds. */
         Found disjointWithin(int rounds, double biasSigmas, int runs) {
-            int liars = 0;
+            int faultySensors = 0;
             int honest = 0;
             for (int run = 0; run < runs; run++) {
                 boolean[] found = new boolean[parameters.sensors()];
@@ -66,15 +66,15 @@ class DetectionGoalsTest {
                         found[i] |= scratch.isDisjointFromRegions(lows[i], highs[i]);
                     }
                 }
-                liars += count(found, honest(), found.length);
+                faultySensors += count(found, honest(), found.length);
                 honest += count(found, 0, honest());
             }
-            return shares(liars, honest, runs);
+            return shares(faultySensors, honest, runs);
         }
 
-        /** Which share has drifted at least once within the rounds. */
+        /** The share that has drifted at least once within the rounds. */
         Found driftingWithin(int rounds, IntToDoubleFunction biasSigmas, int runs) {
-            int liars = 0;
+            int faultySensors = 0;
             int honest = 0;
             for (int run = 0; run < runs; run++) {
                 DriftCusum[] states = new DriftCusum[parameters.sensors()];
@@ -88,10 +88,10 @@ class DetectionGoalsTest {
                         found[i] |= states[i].isDrifting();
                     }
                 }
-                liars += count(found, honest(), found.length);
+                faultySensors += count(found, honest(), found.length);
                 honest += count(found, 0, honest());
             }
-            return shares(liars, honest, runs);
+            return shares(faultySensors, honest, runs);
         }
 
         /** Root mean square of the estimate, in sigmas. */
@@ -105,8 +105,8 @@ class DetectionGoalsTest {
             return Math.sqrt(squares / rounds);
         }
 
-        private Found shares(int liars, int honest, int runs) {
-            return new Found((double) liars / runs / parameters.tau(), (double) honest / runs / honest());
+        private Found shares(int faultySensors, int honest, int runs) {
+            return new Found((double) faultySensors / runs / parameters.tau(), (double) honest / runs / honest());
         }
 
         private static int count(boolean[] found, int from, int to) {
@@ -120,32 +120,32 @@ class DetectionGoalsTest {
 
     // 8.2 a
     @Test
-    void aMillionHonestReadingsAreNeverDisjointWhateverAtMostTauLiarsSay() {
+    void aMillionHonestReadingsAreNeverDisjointWithAtMostTauFaultySensors() {
         Random chance = new Random(11);
         int seen = 0;
         while (seen < 1_000_000) {
             int sensors = 3 + chance.nextInt(20);
             int tau = chance.nextInt((sensors - 1) / 2 + 1);
-            int liars = chance.nextInt(tau + 1);
+            int faultySensors = chance.nextInt(tau + 1);
             FusionParameters parameters = new FusionParameters(sensors, tau);
             FusionScratch scratch = new FusionScratch(sensors);
             long[] lows = new long[sensors];
             long[] highs = new long[sensors];
             for (int round = 0; round < 50; round++) {
                 for (int i = 0; i < sensors; i++) {
-                    lows[i] = i < liars ? lie(chance, lows, highs, i) : -chance.nextInt(1000);
-                    highs[i] = i < liars ? lows[i] + chance.nextInt(600) : chance.nextInt(1000);
+                    lows[i] = i < faultySensors ? lie(chance, lows, highs, i) : -chance.nextInt(1000);
+                    highs[i] = i < faultySensors ? lows[i] + chance.nextInt(600) : chance.nextInt(1000);
                 }
                 assertEquals(Outcome.FUSED, scratch.fuse(parameters, lows, highs, sensors, Estimator.BOUNDS_MIDPOINT));
-                for (int i = liars; i < sensors; i++) {
+                for (int i = faultySensors; i < sensors; i++) {
                     assertEquals(false, scratch.isDisjointFromRegions(lows[i], highs[i]));
                 }
-                seen += sensors - liars;
+                seen += sensors - faultySensors;
             }
         }
     }
 
-    /** Anywhere, right beside an honest reading of the round before, or where the other liars are. */
+    /** Anywhere, right beside an honest reading of the round before, or where the other faulty sensors are. */
     private static long lie(Random chance, long[] lows, long[] highs, int self) {
         return switch (chance.nextInt(4)) {
             case 0 -> chance.nextInt(4000) - 2000;
@@ -160,10 +160,10 @@ class DetectionGoalsTest {
     void strongBiasIsProvenWithinFewRounds() {
         for (int sensors : new int[] {8, 12, 16, 32}) {
             Found six = new Fleet(sensors, 21).disjointWithin(5, 6, 1000);
-            assertTrue(six.liars() >= 0.99, sensors + " sensors: " + six);
+            assertTrue(six.faultySensors() >= 0.99, sensors + " sensors: " + six);
             assertEquals(0, six.honest());
             Found five = new Fleet(sensors, 22).disjointWithin(20, 5, 500);
-            assertTrue(five.liars() >= 0.95, sensors + " sensors: " + five);
+            assertTrue(five.faultySensors() >= 0.95, sensors + " sensors: " + five);
             assertEquals(0, five.honest());
         }
     }
@@ -173,7 +173,7 @@ class DetectionGoalsTest {
     void biasOfThreeSigmaIsFoundAsDriftWithinTwentyRounds() {
         for (int sensors : new int[] {4, 8, 16}) {
             Found found = new Fleet(sensors, 31).driftingWithin(20, round -> 3, 400);
-            assertTrue(found.liars() >= 0.95, sensors + " sensors: " + found);
+            assertTrue(found.faultySensors() >= 0.95, sensors + " sensors: " + found);
             Found alarms = new Fleet(sensors, 32).driftingWithin(40, round -> 3, 400);
             assertTrue(alarms.honest() <= 0.005, sensors + " sensors: " + alarms);
             assertEquals(
@@ -186,13 +186,13 @@ class DetectionGoalsTest {
     @Test
     void slowDriftIsFoundByTheFortiethRound() {
         Found found = new Fleet(16, 41).driftingWithin(40, round -> 0.1 * (round + 1), 400);
-        assertTrue(found.liars() >= 0.95, found.toString());
+        assertTrue(found.faultySensors() >= 0.95, found.toString());
         assertTrue(found.honest() <= 0.005, found.toString());
     }
 
     // FUSION 8.1, last table: the published estimator is the worst of all under a colluding bias of four sigma
     @Test
-    void colludingLiarsHurtThePublishedEstimatorMost() {
+    void colludingFaultySensorsHurtThePublishedEstimatorMost() {
         assertEquals(1.35, new Fleet(16, 51).rms(Estimator.BI_MIDPOINT, 4, 20_000), 0.05);
         assertEquals(0.73, new Fleet(16, 51).rms(Estimator.LENGTH_WEIGHTED, 4, 20_000), 0.05);
         assertEquals(0.71, new Fleet(16, 51).rms(Estimator.BOUNDS_MIDPOINT, 4, 20_000), 0.05);

@@ -53,10 +53,10 @@ class EstimatorErrorProperties {
     }
 
     @Property(tries = 20_000)
-    void everyEstimatorKeepsItsLimitWhateverTheFaultySensorsSend(@ForAll("rounds") Witnesses round) {
+    void everyEstimatorKeepsItsLimitForAnyFaultyReadings(@ForAll("rounds") Witnesses round) {
         int sensors = round.honest().size() + round.tau();
         FusionParameters parameters = new FusionParameters(sensors, round.tau());
-        // those of the faulty that send nothing
+        // the faulty sensors that send nothing
         List<SensorReport> reports = new ArrayList<>(Collections.nCopies(sensors, SensorReport.missing()));
         List<Interval> readings = round.sample().readings();
         for (int i = 0; i < readings.size(); i++) {
@@ -134,7 +134,7 @@ class EstimatorErrorProperties {
         }
     }
 
-    /** Wider by so much in all; on one side alone, which comes to the same. */
+    /** Widens a reading by this amount on one side, which is equivalent to half of it on each side. */
     private static List<Interval> widened(List<Interval> readings, long width) {
         return readings.stream()
                 .map(reading -> new Interval(reading.lo(), reading.hi() + width))

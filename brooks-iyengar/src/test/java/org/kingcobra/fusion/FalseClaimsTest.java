@@ -43,12 +43,12 @@ class FalseClaimsTest {
     }
 
     @Test
-    void withAThirdOfLiarsTheBoundsMayBeWiderThanEveryHonestReading() {
+    void withAThirdOfFaultySensorsTheBoundsMayBeWiderThanEveryHonestReading() {
         assertEquals(interval("[0,2]"), fused("[0,1] [1,2] [0,2]", 1).bounds());
     }
 
     @Test
-    void aLiarMayHideInAGapOfTheRegionsAndIsStillAccused() {
+    void aFaultySensorMayHideInAGapOfTheRegionsAndIsStillAccused() {
         FusionResult.Fused result = fused("[0,3] [0,3] [0,10] [0,10] [7,10] [7,10] [4,6]", 3);
         assertEquals(List.of(region("[0,3]", 4), region("[7,10]", 4)), result.regions());
         assertTrue(result.bounds().contains(interval("[4,6]")));
@@ -114,7 +114,7 @@ class FalseClaimsTest {
     }
 
     @Test
-    void excludingALiarWithoutSpendingTauMovesTheBounds() {
+    void excludingAFaultySensorWithoutSpendingTauMovesTheBounds() {
         assertEquals(List.of(disjoint(3)), fused("[-2,3] [1,1] [6,9]", 1).accused());
         assertEquals(interval("[1,1]"), fused("[-2,3] [1,1]", 0).bounds());
         // keeping tau would need one of two readings
@@ -128,13 +128,13 @@ class FalseClaimsTest {
 
     @Test
     void tauOfHalfTheSensorsIsRefusedBecauseBoundsLeaveTheHonestHull() {
-        // [3,3] honest, [0,0] a lie, tau 1 would give [0,3]
+        // [3,3] honest, [0,0] faulty, tau 1 would give [0,3]
         assertEquals(FusionParameters.Status.TAU_NOT_BELOW_HALF_OF_SENSORS, FusionParameters.check(2, 1));
     }
 
     @Test
-    void moreThanTauLiarsMayGoUnnoticed() {
-        // the truth is 0, sensors 2 and 3 lie
+    void moreThanTauFaultySensorsMayGoUnnoticed() {
+        // the truth is 0, sensors 2 and 3 are faulty
         FusionResult.Fused result = fused("[0,2] [2,6] [6,9]", 1);
         assertEquals(List.of(), result.accused());
         assertEquals(interval("[2,6]"), result.bounds());
@@ -167,7 +167,7 @@ class FalseClaimsTest {
     }
 
     @Test
-    void repeatedRoundsDoNotConvergeWhileALiarRepeatsItself() {
+    void repeatedRoundsDoNotConvergeWhileAFaultySensorRepeatsItself() {
         List<Interval> own = intervals("[2.7,6.7] [0,3.2] [1.5,4.5] [0.8,2.8]");
         List<Interval> lies = intervals("[1.4,4.6] [2.7,2.71] [2.72,2.73] [2.76,2.79]");
         List<Interval> bounds = own;

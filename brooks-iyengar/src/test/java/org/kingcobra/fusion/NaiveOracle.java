@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Region;
 
-/** Fusion by definition: every endpoint, every subset, exact fractions. Shares no code with what it judges. */
+/** Fusion by definition: every endpoint, every subset, exact fractions. It shares no code with the implementation. */
 final class NaiveOracle {
     private NaiveOracle() {}
 
@@ -116,7 +116,7 @@ final class NaiveOracle {
         return cliques;
     }
 
-    /** Those in no subset of {@code needed} readings with a common point. */
+    /** The sensors that are in no subset of {@code needed} readings with a common point. */
     static List<Accused> inNoClique(List<Interval> readings, int needed) {
         int seen = 0;
         for (int subset = 1; subset < 1 << readings.size(); subset++) {

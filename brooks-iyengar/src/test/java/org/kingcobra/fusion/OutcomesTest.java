@@ -32,7 +32,7 @@ class OutcomesTest {
     }
 
     @Test
-    void silenceAndProvenLiarsBeyondTauViolateTheAssumptionAndOnlyTheProvenAreAccused() {
+    void silenceAndProvenFaultySensorsBeyondTauViolateTheAssumptionAndOnlyTheProvenAreAccused() {
         FusionResult result = fuse("- = ! [0,1] [0,1] [5,6]", 2);
         List<Accused> proven = List.of(new Accused(1, EQUIVOCATION), new Accused(2, PROTOCOL_VIOLATION));
         assertEquals(new AssumptionViolated(proven, 1, 2), result);
@@ -40,7 +40,7 @@ class OutcomesTest {
     }
 
     @Test
-    void provenLiarsAloneBeyondTauViolateTheAssumption() {
+    void provenFaultySensorsAloneBeyondTauViolateTheAssumption() {
         assertEquals(Outcome.ASSUMPTION_VIOLATED, fuse("= = [0,1]", 1).outcome());
     }
 
@@ -170,7 +170,7 @@ class OutcomesTest {
     }
 
     @Test
-    void columnsWithAnIllegalReadingAreRefusedWhateverItsEnds() {
+    void columnsWithAnyIllegalReadingAreRefused() {
         long[] ends = {
             Long.MIN_VALUE,
             Long.MIN_VALUE + 1,

@@ -42,7 +42,7 @@ final class Samples {
         }
     }
 
-    /** The true value is 0; {@code lies} says so much and no more of the liars: at most tau, or as many as asked. */
+    /** A round with the true value 0. {@code lies} holds the faulty readings: at most tau, or as many as requested. */
     record Witnesses(List<Interval> honest, List<Interval> lies, int tau) {
         Sample sample() {
             List<Interval> all = new ArrayList<>(honest);
@@ -77,7 +77,7 @@ final class Samples {
                 .withoutEdgeCases();
     }
 
-    /** At most tau liars among up to {@code sensorsMax} sensors. */
+    /** At most tau faulty sensors among up to {@code sensorsMax} sensors. */
     static Arbitrary<Witnesses> faithful(int sensorsMax) {
         return Arbitraries.integers()
                 .between(1, sensorsMax)
@@ -85,14 +85,14 @@ final class Samples {
                         .between(0, (sensors - 1) / 2)
                         .flatMap(tau -> Arbitraries.integers()
                                 .between(0, tau)
-                                .flatMap(liars -> witnesses(sensors, liars, tau))))
+                                .flatMap(faultySensors -> witnesses(sensors, faultySensors, tau))))
                 .withoutEdgeCases();
     }
 
-    static Arbitrary<Witnesses> witnesses(int sensors, int liars, int tau) {
+    static Arbitrary<Witnesses> witnesses(int sensors, int faultySensors, int tau) {
         return Combinators.combine(
-                        truthful(8).list().ofSize(sensors - liars),
-                        readings(-14, 14).list().ofSize(liars))
+                        truthful(8).list().ofSize(sensors - faultySensors),
+                        readings(-14, 14).list().ofSize(faultySensors))
                 .as((honest, lies) -> new Witnesses(honest, lies, tau));
     }
 

@@ -59,7 +59,7 @@ class ScalarAlgorithmsTest {
     }
 
     @Test
-    void liarsWithinDeltaCanPullFastConvergenceOutOfTheHonestHull() {
+    void faultySensorsWithinDeltaCanPullFastConvergenceOutOfTheHonestHull() {
         List<Fraction> values = decimals("0", "0", "0", "0", "1", "-1", "-1");
         assertEquals(Optional.of(Fraction.of(-1, 7)), ScalarAlgorithms.fastConvergence(values, 2, Fraction.of(1)));
     }

@@ -19,14 +19,14 @@ import org.kingcobra.fusion.Samples.Sample;
 
 /** P14 and P22 of FUSION 12, and the neighbours against definition. */
 class ScalarProperties {
-    /** What two processes hear: the same honest values, and to each its own lies. */
+    /** The inputs of two processes: the same honest values, and different faulty ones. */
     record Hearings(List<Fraction> honest, List<Fraction> liesToOne, List<Fraction> liesToOther) {
-        int liars() {
+        int faultySensors() {
             return liesToOne.size();
         }
 
         int size() {
-            return honest.size() + liars();
+            return honest.size() + faultySensors();
         }
 
         List<Fraction> one() {
@@ -53,12 +53,12 @@ class ScalarProperties {
         Arbitrary<Fraction> value = Arbitraries.longs().between(-10, 10).map(Fraction::of);
         return Arbitraries.integers()
                 .between(1, 4)
-                .flatMap(liars -> Arbitraries.integers()
-                        .between(3 * liars + 1, 3 * liars + 4)
+                .flatMap(faultySensors -> Arbitraries.integers()
+                        .between(3 * faultySensors + 1, 3 * faultySensors + 4)
                         .flatMap(size -> Combinators.combine(
-                                        value.list().ofSize(size - liars),
-                                        value.list().ofSize(liars),
-                                        value.list().ofSize(liars))
+                                        value.list().ofSize(size - faultySensors),
+                                        value.list().ofSize(faultySensors),
+                                        value.list().ofSize(faultySensors))
                                 .as(Hearings::new)))
                 .withoutEdgeCases();
     }
@@ -71,26 +71,26 @@ class ScalarProperties {
     // P22: contraction by floor((n - 2t - 1) / t) + 1, and the result lies in the honest hull
     @Property
     void approximateAgreementContractsWithinTheHonestHull(@ForAll("hearings") Hearings hearings) {
-        int liars = hearings.liars();
-        Fraction one = ScalarAlgorithms.approximateAgreement(hearings.one(), liars);
-        Fraction other = ScalarAlgorithms.approximateAgreement(hearings.other(), liars);
-        int contraction = (hearings.size() - 2 * liars - 1) / liars + 1;
+        int faultySensors = hearings.faultySensors();
+        Fraction one = ScalarAlgorithms.approximateAgreement(hearings.one(), faultySensors);
+        Fraction other = ScalarAlgorithms.approximateAgreement(hearings.other(), faultySensors);
+        int contraction = (hearings.size() - 2 * faultySensors - 1) / faultySensors + 1;
         assertTrue(one.minus(other).abs().times(contraction).compareTo(hearings.spread()) <= 0);
         assertTrue(one.compareTo(Collections.min(hearings.honest())) >= 0);
         assertTrue(one.compareTo(Collections.max(hearings.honest())) <= 0);
     }
 
-    // P22: contraction 2t/n; liars within delta can lead at most t * delta / n out of the honest hull
+    // P22: contraction 2t/n; faulty sensors within delta can lead at most t * delta / n out of the honest hull
     @Property
     void fastConvergenceContractsNearTheHonestHull(@ForAll("hearings") Hearings hearings) {
-        int liars = hearings.liars();
+        int faultySensors = hearings.faultySensors();
         Fraction delta = hearings.spread();
         Fraction one =
-                ScalarAlgorithms.fastConvergence(hearings.one(), liars, delta).orElseThrow();
+                ScalarAlgorithms.fastConvergence(hearings.one(), faultySensors, delta).orElseThrow();
         Fraction other =
-                ScalarAlgorithms.fastConvergence(hearings.other(), liars, delta).orElseThrow();
-        assertTrue(one.minus(other).abs().times(hearings.size()).compareTo(delta.times(2L * liars)) <= 0);
-        Fraction room = delta.times(liars).dividedBy(hearings.size());
+                ScalarAlgorithms.fastConvergence(hearings.other(), faultySensors, delta).orElseThrow();
+        assertTrue(one.minus(other).abs().times(hearings.size()).compareTo(delta.times(2L * faultySensors)) <= 0);
+        Fraction room = delta.times(faultySensors).dividedBy(hearings.size());
         assertTrue(one.compareTo(Collections.min(hearings.honest()).minus(room)) >= 0);
         assertTrue(one.compareTo(Collections.max(hearings.honest()).plus(room)) <= 0);
     }

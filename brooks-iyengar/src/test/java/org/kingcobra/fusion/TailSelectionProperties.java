@@ -13,7 +13,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
-/** Selection against a full sort, also on columns that a liar would choose. */
+/** Selection against a full sort, also on columns that a faulty sensor would choose. */
 class TailSelectionProperties {
     @Property
     void theSmallestComeFirstInOrder(
@@ -23,7 +23,7 @@ class TailSelectionProperties {
     }
 
     @Property
-    void theHeapSelectsWhateverPartOfTheColumnIsLeft(
+    void theHeapSelectsInAnyRangeOfTheColumn(
             @ForAll @Size(min = 1, max = 60) long[] values,
             @ForAll @IntRange(max = 59) int first,
             @ForAll @IntRange(max = 59) int second) {

@@ -19,9 +19,9 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Samples.Sample;
 import org.kingcobra.fusion.Samples.Witnesses;
 
-/** What holds while at most tau sensors lie about the true value, 0 (FUSION 12), and what holds beyond. */
+/** The guarantees while at most tau sensors miss the true value 0 (FUSION 12), and those that remain beyond tau. */
 class TruthProperties {
-    /** The same honest sensors as two processors see them: the liars tell each another story. */
+    /** The views of two processors: the same honest sensors, and faulty ones that send each another reading. */
     record Views(Witnesses first, Witnesses second) {}
 
     @Provide
@@ -47,7 +47,7 @@ class TruthProperties {
                 .between(3, 9)
                 .flatMap(sensors -> Arbitraries.integers()
                         .between((sensors - 1) / 2 + 1, sensors)
-                        .flatMap(liars -> Samples.witnesses(sensors, liars, (sensors - 1) / 2)))
+                        .flatMap(faultySensors -> Samples.witnesses(sensors, faultySensors, (sensors - 1) / 2)))
                 .withoutEdgeCases();
     }
 
@@ -74,7 +74,7 @@ class TruthProperties {
 
     // P8
     @Property
-    void underAThirdOfLiarsAnHonestWidthLimitsTheBounds(@ForAll("faithful") Witnesses witnesses) {
+    void underAThirdOfFaultySensorsAnHonestWidthLimitsTheBounds(@ForAll("faithful") Witnesses witnesses) {
         int sensors = witnesses.sample().sensors();
         Assume.that(3 * witnesses.tau() < sensors);
         List<Long> widths = witnesses.honest().stream()
@@ -95,7 +95,7 @@ class TruthProperties {
 
     // P10
     @Property(maxDiscardRatio = 20)
-    void droppingAProvenLiarAndSpendingTauChangesNothing(@ForAll("faithful") Witnesses witnesses) {
+    void droppingAProvenFaultySensorAndSpendingTauChangesNothing(@ForAll("faithful") Witnesses witnesses) {
         Sample sample = witnesses.sample();
         FusionResult.Fused before = sample.fused();
         Assume.that(!before.accused().isEmpty());
@@ -110,9 +110,9 @@ class TruthProperties {
                 Notation.brooksIyengar(others, sample.tau() - 1));
     }
 
-    // P17, also with more than tau liars
+    // P17, also with more than tau faulty sensors
     @Property
-    void theOverlapTellsHowManyLieAtLeast(@ForAll("overrun") Witnesses witnesses) {
+    void theOverlapGivesALowerBoundOnTheFaultySensors(@ForAll("overrun") Witnesses witnesses) {
         Sample sample = witnesses.sample();
         int atLeast = sample.sensors() - NaiveOracle.maxOverlap(sample.readings());
         assertTrue(witnesses.lies().size() >= atLeast);
@@ -124,7 +124,7 @@ class TruthProperties {
 
     // P19
     @Property
-    void liarsWhoTellEachAnotherStoryCannotPullTheirViewsApart(@ForAll("views") Views views) {
+    void twoFacedSensorsCannotPullTwoViewsApart(@ForAll("views") Views views) {
         FusionResult.Fused first = views.first().sample().fused();
         FusionResult.Fused second = views.second().sample().fused();
         assertTrue(first.bounds().intersects(second.bounds()));
@@ -143,7 +143,7 @@ class TruthProperties {
 
     // goal 8.2 g
     @Property
-    void moreThanTauLiarsGiveNoQuorumOrAConditionalClaim(@ForAll("overrun") Witnesses witnesses) {
+    void moreThanTauFaultySensorsGiveNoQuorumOrAConditionalClaim(@ForAll("overrun") Witnesses witnesses) {
         FusionResult result = witnesses.sample().fuse();
         assertFalse(result.outcome() == Outcome.TOO_FEW_READINGS);
         assertTrue(result.accused().size() <= witnesses.tau());

@@ -138,7 +138,7 @@ class WorkedExamplesTest {
     }
 
     @Test
-    void g10TwoColludingLiarsUnderTauOneFrameTheHonestSensor() {
+    void g10TwoColludingFaultySensorsUnderTauOneFrameTheHonestSensor() {
         FusionResult.Fused result = fused("[0,2] [3,5] [4,6]", 1);
         assertEquals(interval("[4,5]"), result.bounds());
         assertEquals(List.of(disjoint(1)), result.accused());

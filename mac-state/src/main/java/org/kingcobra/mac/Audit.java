@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.ledger.HopKind;
 
-/** Recomputes from the coins alone what the ledger keeps beside them, and says where the two differ. */
+/** Recomputes balances and totals from the coins alone, and reports where the stored values differ. */
 final class Audit {
     private final LedgerState state;
     private final Escrows escrows;
@@ -17,7 +17,7 @@ final class Audit {
         this.escrows = escrows;
     }
 
-    /** What is wrong; empty if nothing is. */
+    /** Returns the inconsistencies, or an empty list. */
     List<String> findings() {
         TreeSet<Long> promised = new TreeSet<>();
         escrows.all()

@@ -10,8 +10,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * Coins that the ledger has set aside for one payment slip, which is signed by naming its receiver. That is possible once, and only in
- * the program that set them aside: after a crash, or when the slip is not brought in time, the coins come back at the deadline.
+ * Coins that the ledger has set aside for one payment slip, whose receiver is still open. The slip can be signed once,
+ * and only in the program that set the coins aside. After a crash, or if nobody redeems the slip in time, the coins
+ * return at the deadline.
  */
 public final class BlankSlip {
     private final Digest group;
@@ -28,10 +29,11 @@ public final class BlankSlip {
     }
 
     /**
-     * Signs the slip. One to oneself takes the coins back before the deadline.
+     * Signs the slip. A slip to the payer itself takes the coins back before the deadline.
      *
      * @param payer the identity that set the coins aside
      * @throws IllegalStateException if it was signed before
+     * @throws IllegalArgumentException if the payer is another identity
      */
     public PaymentSlip payTo(ClientId receiver, Identity payer) {
         checkArgument(payer.id().equals(coins.get(0).receiver()), "expected the identity that set the coins aside");

@@ -8,14 +8,14 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.internal.ledger.Participants;
 
 /**
- * Double entry: balances on one side, totals on the other, written by different calls. {@link #balance()} after every command sees
- * in constant time whether they still agree (I5).
+ * Double-entry bookkeeping: separate calls write the balances and the totals. After every command, {@link #balance()}
+ * checks in constant time that both still agree (invariant I5).
  */
 final class Books {
     private final Participants participants;
     private final ReplicatedCell<Supply> supply;
 
-    /** What balances gained and the total held did not, since the books last balanced. */
+    /** The change of all balances minus the change of the total held, since the books last balanced. */
     private long drift;
 
     Books(StateSpace state, Participants participants, long cap) {
@@ -43,7 +43,7 @@ final class Books {
         set(new Supply(old.cap(), minted, old.held() + value, old.escrowed(), old.retired(), old.reaped()));
     }
 
-    /** Out of escrow if the value is negative. */
+    /** Moves value from the payer's balance into escrow, or back if the value is negative. */
     void moveToEscrow(int payer, long value) {
         debit(payer, value);
         participants.addToEscrowed(payer, value);
@@ -70,12 +70,12 @@ final class Books {
         supply.set(next);
     }
 
-    /** Halts the replica if value was made or lost. */
+    /** Halts the replica if value was created or lost. */
     void balance() {
         check(drift == 0, "balances gained %s more than the total held", drift);
     }
 
-    /** All changes since the books last balanced were taken back. */
+    /** Records that all changes since the books last balanced were undone. */
     void undone() {
         drift = 0;
     }

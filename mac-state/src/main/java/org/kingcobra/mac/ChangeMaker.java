@@ -13,16 +13,16 @@ import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
- * Chooses a holder's free coins for an amount. Large coins go first. If none fits what is left, one is broken into change:
- * it is retired, and its holder gets smaller coins of the same value, whose trails lead back to it.
+ * Chooses a holder's free coins for an amount. Large coins go first. If no coin fits the remainder, one is broken into
+ * change: it is retired, and its holder gets smaller coins of the same value, whose trails lead back to it.
  */
 final class ChangeMaker {
-    /** Coins that one selection holds, and that each part of a broken coin becomes. */
+    /** The most coins in one selection, and in each part of a broken coin. */
     static final int COINS_MAX = 4_096;
 
     /** The search pays in advance for this many coins. */
     private static final int COINS_PER_CHARGE = 4_096;
-    /** To look up a coin of the holder. */
+    /** The cost of looking up one coin of the holder. */
     private static final int HELD_COIN_STEPS = 8;
 
     private final LedgerState state;
@@ -34,7 +34,7 @@ final class ChangeMaker {
     }
 
     /**
-     * Coins worth exactly the amount that may move now. The search is charged, and ends once it has found enough.
+     * Returns movable coins worth exactly the amount. The search is charged, and ends once it has found enough.
      *
      * @throws RefusedException if there are none; the command must then be undone, because it may have made change
      */
@@ -153,7 +153,7 @@ final class ChangeMaker {
         return IntStream.range(first, first + off.size()).boxed().toList();
     }
 
-    /** The fewest coins that large denominations first make up: worth less than the amount where nothing small enough is left. */
+    /** Splits an amount into denominations, largest first. The sum is smaller if no denomination fits the remainder. */
     private List<Integer> denominations(long amount) {
         List<Integer> coins = new ArrayList<>();
         long left = amount;

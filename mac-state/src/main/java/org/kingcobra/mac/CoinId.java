@@ -7,9 +7,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A coin of one ledger, by the number that its mint gave it.
+ * Identifies a coin of one ledger by its serial number.
  *
- * @param serial from 1
+ * @param serial from 1 to 2^62 - 1
  */
 public record CoinId(long serial) implements Comparable<CoinId> {
     private static final long VERSION_8 = 0x8000L;
@@ -21,14 +21,18 @@ public record CoinId(long serial) implements Comparable<CoinId> {
     }
 
     /**
-     * The id that people see, unique wherever coins of several mints meet: a version 8 UUID (RFC 9562, 5.8) of 60 bits from the
-     * mint's key and 62 bits of serial number, so that it leads back to the coin.
+     * Returns an id that is unique across mints: a version 8 UUID (RFC 9562, 5.8). It holds 60 bits derived from the
+     * mint's key and 62 bits of serial number, so {@link #of} can reverse it.
      */
     public UUID uuid(ClientId mint) {
         return new UUID(fingerprint(mint), RFC_VARIANT | serial);
     }
 
-    /** The coin that a {@link #uuid} names. */
+    /**
+     * Returns the coin that a {@link #uuid} identifies.
+     *
+     * @throws IllegalArgumentException if the UUID belongs to another mint
+     */
     public static CoinId of(UUID uuid, ClientId mint) {
         checkArgument(
                 uuid.getMostSignificantBits() == fingerprint(mint) && uuid.variant() == 2,

@@ -11,7 +11,7 @@ import org.kingcobra.mac.wire.Currency;
 import org.kingcobra.mac.wire.TypedCurrency;
 
 /**
- * A coin as it is shown outside the ledger: a UUID and a denomination. Says nothing about who holds it.
+ * A coin as it is shown outside the ledger: a UUID and a denomination, without a holder.
  *
  * @param denomination from 1
  */
@@ -33,7 +33,7 @@ public record CoinText(UUID uuid, long denomination) {
         return uuid + ":" + denomination;
     }
 
-    /** Total: the coin that the text names, or what was expected. */
+    /** Parses the form of {@link #toString}. Any other text gives a reason, not an exception. */
     public static Decoded<CoinText> parse(String text) {
         boolean shaped = text.length() > UUID_CHARACTERS + 1
                 && text.charAt(UUID_CHARACTERS) == ':'
@@ -45,12 +45,12 @@ public record CoinText(UUID uuid, long denomination) {
                 : Decoded.invalid("expected uuid:denomination in lower case, got '" + text + "'");
     }
 
-    /** Version 1 on the wire: one string in field 2. */
+    /** Encodes the coin as a {@code Currency} message (version 1), which has one string in field 2. */
     public ByteString toCurrency() {
         return Currency.newBuilder().setUuidAndDenom(toString()).build().toByteString();
     }
 
-    /** Total: the coin in a version 1 message, or what was expected. */
+    /** Decodes a {@code Currency} message. Any other bytes give a reason, not an exception. */
     public static Decoded<CoinText> fromCurrency(ByteString bytes) {
         try {
             return parse(Currency.parseFrom(bytes).getUuidAndDenom());
@@ -59,7 +59,7 @@ public record CoinText(UUID uuid, long denomination) {
         }
     }
 
-    /** Version 2 on the wire: mint, serial number, denomination and hop, each with its type. */
+    /** Encodes a coin as a {@code TypedCurrency} message (version 2), which has a typed field for each argument. */
     public static ByteString toTypedCurrency(ClientId mint, CoinId coin, long denomination, int hop) {
         return TypedCurrency.newBuilder()
                 .setMint(mint.key())
@@ -70,7 +70,7 @@ public record CoinText(UUID uuid, long denomination) {
                 .toByteString();
     }
 
-    /** Total: the coin in a version 2 message, or what was expected. */
+    /** Decodes a {@code TypedCurrency} message. Any other bytes give a reason, not an exception. */
     public static Decoded<CoinText> fromTypedCurrency(ByteString bytes) {
         try {
             TypedCurrency coin = TypedCurrency.parseFrom(bytes);

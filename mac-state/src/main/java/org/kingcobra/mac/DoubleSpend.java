@@ -11,15 +11,17 @@ import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.RecordProof;
 
 /**
- * Evidence of class PROOF that somebody paid one coin to two: the payment slip that was not honoured, and the hop by which the coin
- * went to somebody else. Anybody can check it offline who knows the group and believes the roots. That the receiver brought the slip
- * before its deadline is what the ledger says by making the evidence: afterwards it makes none.
+ * Proof that a payer promised a coin in a payment slip and gave it to somebody else. It holds the slip and the hop by
+ * which the coin left the payer. Anybody who knows the group and trusts the roots can verify it offline.
+ *
+ * <p>The ledger creates the proof only before the slip's deadline, so the proof also implies that the slip was redeemed
+ * in time.
  *
  * @param owned the hop that had made the payer the holder
- * @param spent the hop by which the coin left them
- * @param payer their participant record
- * @param receiver that of the participant who got the coin
- * @param roots when the evidence was made
+ * @param spent the hop by which the coin left the payer
+ * @param payer the payer's participant record
+ * @param receiver the record of the participant that got the coin
+ * @param roots the ledger's roots when the proof was created
  */
 public record DoubleSpend(
         PaymentSlip slip,
@@ -28,16 +30,17 @@ public record DoubleSpend(
         RecordProof payer,
         RecordProof receiver,
         LedgerRoots roots) {
-    /** Whom the evidence accuses; to be believed only if nothing speaks against it. */
+    /** The accused payer. Trust it only if {@link #reasonAgainst} is empty. */
     public ClientId accused() {
         return slip.payer();
     }
 
+    /** The coin that was spent twice. */
     public CoinId coin() {
         return new CoinId(Hop.of(spent).serial());
     }
 
-    /** What is wrong with the evidence, or an empty string if it proves the double spend. */
+    /** Verifies the proof. Returns why it is invalid, or an empty string if it is valid. */
     public String reasonAgainst(Digest group, SignatureCheck signatures) {
         boolean recordsLeadToRoots = owned.leadsTo(roots.hops())
                 && spent.leadsTo(roots.hops())
@@ -86,7 +89,7 @@ public record DoubleSpend(
                         slip.encode(), new Trail.Step(owned, payer), new Trail.Step(spent, receiver), roots));
     }
 
-    /** Total: the evidence that the bytes are, or why they are none. */
+    /** Decodes a proof without verifying it. Invalid bytes give a reason, not an exception. */
     public static Decoded<DoubleSpend> decode(ByteString bytes) {
         return Encodings.decode(EncodedEvidence.class, bytes)
                 .match(

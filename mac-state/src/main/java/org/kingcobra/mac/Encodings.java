@@ -11,7 +11,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 final class Encodings {
     private Encodings() {}
 
-    /** The record that bytes from anybody are, or why they are none. */
+    /** Decodes untrusted bytes as a record, or returns why they are invalid. */
     static <T> Decoded<T> decode(Class<T> type, ByteString bytes) {
         try {
             return Decoded.valid(RecordCodec.of(type).decodeRequest(bytes, RecordCodec.NEWEST));
@@ -20,12 +20,17 @@ final class Encodings {
         }
     }
 
-    /** A value in a request. The refusal leaves the reason out, because that may be a library's text. */
+    /**
+     * Unwraps a value of a request, or refuses the request. The refusal omits the reason, because a library's text must
+     * not enter a reply.
+     */
     static <T> T orRefuse(Decoded<T> decoded, String expected) {
         return decoded.toOptional().orElseThrow(() -> new RefusedException(CoreStatus.MALFORMED_COMMAND, expected));
     }
 
-    /** A value on which f+1 replicas agree. */
+    /**
+     * Unwraps a value on which f+1 replicas agree. It can be invalid only if client and group have different versions.
+     */
     static <T> T trusted(Decoded<T> decoded) {
         return decoded.match(value -> value, reason -> {
             throw new IllegalStateException(reason + ": use the group's version of the library");

@@ -7,12 +7,12 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
- * Coins that their holder cannot dispose of until they go to the payee or come back.
+ * Coins that are locked until they go to the payee or return to the payer.
  *
- * @param payer participant number
+ * @param payer the payer's participant number
  * @param payee the payer if the coins are set aside for payment slips
  * @param coins serial numbers
- * @param deposit of further coins that the payer cannot dispose of meanwhile, and that always come back
+ * @param deposit further coins that are locked meanwhile, and always return to the payer
  * @param isManaged whether only the service that opened it by {@link Money.Hold} may close it before its deadline
  */
 record Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros, List<Long> deposit, boolean isManaged) {

@@ -21,19 +21,21 @@ import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
- * Who may put coins into escrow, release and refund them: clients by commands of their own, services mounted above by calls, the
- * deadline by agreed time. An escrow whose payee is its payer sets coins aside for payment slips: until the deadline they leave it by a
- * slip and in no other way.
+ * Opens, releases and refunds escrows, and checks the right to do so. Clients send commands, services above make calls,
+ * and agreed time triggers the refund at the deadline.
+ *
+ * <p>An escrow whose payee is its payer sets coins aside for a payment slip. Until the deadline, only a slip can take
+ * them out.
  */
 final class EscrowCommands {
-    /** Escrows that one advance of time refunds; the others wait for the next. */
+    /** The most escrows that one advance of time refunds. The others wait for the next. */
     static final int REFUNDS_PER_TICK_MAX = 64;
     /**
-     * Agreed time for which coins can be set aside for slips. In two days a coin moves some 360,000 times at the most; that bounds the
-     * search for one that its payer gave away.
+     * The longest time for which coins can be set aside for a slip. In two days a coin moves at most about 360,000
+     * times, which bounds the search for a double spend.
      */
     static final long SLIP_MICROS_MAX = 2 * 86_400_000_000L;
-    /** Coins that one advance of time refunds, but for those of the last escrow. */
+    /** One advance of time begins no further refund after this many coins. */
     private static final int REFUNDED_COINS_PER_TICK_MAX = 65_536;
 
     private final LedgerState state;
@@ -46,7 +48,7 @@ final class EscrowCommands {
         this.escrows = escrows;
     }
 
-    /** A payer's own command. */
+    /** Handles a payer's own command. */
     EscrowId hold(OpenEscrow hold, Invocation call) {
         call.require(hold.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         EscrowId id = EscrowId.of(call.ordered().operation());
@@ -76,7 +78,7 @@ final class EscrowCommands {
                 state.periodEndsMicros(), isForSlips(escrow) ? Math.min(longest, SLIP_MICROS_MAX) : longest);
     }
 
-    /** A service's call: the coins at their newest hops. */
+    /** Handles a service's call, which takes the coins at their newest hops. */
     LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
         return hold(id, new Escrow(state.participants.number(payer), payee, serials(coins), deadlineMicros));
     }
@@ -134,7 +136,7 @@ final class EscrowCommands {
         return admitted;
     }
 
-    /** A service's call. */
+    /** Handles a service's call. */
     LedgerStatus release(EscrowId id, Ordered cause) {
         Optional<Escrow> found = escrows.find(id);
         if (found.isEmpty()) {
@@ -151,7 +153,7 @@ final class EscrowCommands {
         return LedgerStatus.DONE;
     }
 
-    /** A service's call. */
+    /** Handles a service's call. */
     LedgerStatus releasePart(EscrowId id, ClientId payee, int count, Ordered cause) {
         Escrow escrow = escrows.find(id).orElse(null);
         if (escrow == null) {
@@ -179,7 +181,7 @@ final class EscrowCommands {
         return status;
     }
 
-    /** A service's call. */
+    /** Handles a service's call. */
     LedgerStatus pay(ClientId payer, ClientId payee, List<CoinId> coins, Ordered cause) {
         return pay(state.participants.number(payer), payee, serials(coins), cause, HopKind.RELEASED);
     }
@@ -200,14 +202,14 @@ final class EscrowCommands {
         return status;
     }
 
-    /** A service's call. */
+    /** Handles a service's call. */
     LedgerStatus refund(EscrowId id) {
         Optional<Escrow> found = escrows.find(id);
         found.ifPresent(escrow -> escrows.refund(id, escrow));
         return found.isPresent() ? LedgerStatus.DONE : LedgerStatus.ESCROW_UNKNOWN;
     }
 
-    /** The command of the service that opened the escrow, or of the payer. */
+    /** Handles a release by the payer, or by the service that opened the escrow. */
     Done release(Money.Release release, Invocation call) {
         EscrowId id = release.escrow();
         if (isIssuer(id, call)) {
@@ -223,7 +225,10 @@ final class EscrowCommands {
         return Done.DONE;
     }
 
-    /** The command of the service that opened the escrow, or of the payee; from the deadline on anybody's. */
+    /**
+     * Handles a refund by the payee, or by the service that opened the escrow. From the deadline on, any client may
+     * send it.
+     */
     Done refund(Money.Refund refund, Invocation call) {
         EscrowId id = refund.escrow();
         if (isIssuer(id, call)) {

@@ -8,9 +8,11 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Names an escrow. Each issuing service has names of its own, so that no client can take the name that a service is about to use.
+ * Identifies an escrow. Each issuing service has its own namespace, so no client can take a name that a service is
+ * about to use.
  *
- * @param issuer tag of the service that opens it; the ledger's own for escrows that clients open
+ * @param issuer the tag of the service that opens it; the ledger's tag if a client opens it
+ * @param name 1 to {@value #NAME_BYTES_MAX} bytes
  */
 public record EscrowId(int issuer, ByteString name) implements Comparable<EscrowId> {
     public static final int NAME_BYTES_MAX = 64;
@@ -33,7 +35,7 @@ public record EscrowId(int issuer, ByteString name) implements Comparable<Escrow
         return new EscrowId(Ledger.TAG, operation.client().key().concat(ByteString.copyFrom(number.flip())));
     }
 
-    /** The number that names it among the escrows of the client that opened it. */
+    /** The number that identifies the escrow among those of its client. */
     long operation() {
         return name.substring(ClientId.BYTES).asReadOnlyByteBuffer().getLong();
     }

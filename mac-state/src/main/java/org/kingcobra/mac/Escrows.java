@@ -13,17 +13,23 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
-/** Open escrows, by name and by deadline. A coin in escrow stays its payer's, locked: it is never in two places. */
+/**
+ * The open escrows, by id and by deadline. A coin in escrow is locked and still belongs to its payer, so it never has
+ * two holders.
+ */
 final class Escrows {
-    /** Coins that one escrow may hold. */
+    /** The most coins in one escrow. */
     static final int COINS_MAX = 4_096;
 
-    /** The search for a deposit pays in advance for so many coins. */
+    /** The search for a deposit pays in advance for this many coins. */
     private static final int COINS_PER_CHARGE = 4_096;
 
     private final LedgerState state;
     private final ServiceMap<EscrowId, Escrow> open;
-    /** The ledger refunds in its own step of time, before any service above acts on that time. So these are no timers. */
+    /**
+     * The ledger refunds in its own time step, before any service above sees that time. So it cannot use the kit's
+     * timers.
+     */
     private final ServiceMap<Due, Done> deadlines;
 
     private record Due(long deadlineMicros, EscrowId id) {}
@@ -43,14 +49,14 @@ final class Escrows {
     }
 
     /**
-     * What a new escrow must lock: with half of the places taken, more than two places' share of the supply. So the other half never runs
-     * out. Coins that are locked cannot back a second escrow, not even under another key.
+     * The least value that a new escrow must lock. Once the table is half full, this is the {@link #scarcityDeposit},
+     * so the other half never runs out. Locked coins cannot back a second escrow, not even under another key.
      */
     long leastLocked() {
         return open.size() < state.configuration.budget().escrows() / 2 ? 1 : scarcityDeposit();
     }
 
-    /** More than two places' share of the supply. */
+    /** The coins in circulation divided by half the capacity of the table, plus 1. */
     long scarcityDeposit() {
         Supply supply = state.books.supply();
         return (supply.minted() - supply.retired())
@@ -58,7 +64,7 @@ final class Escrows {
                 + 1;
     }
 
-    /** Whether an escrow of this name that locks so much can be opened. */
+    /** Checks whether an escrow with this id and this locked value can be opened. */
     LedgerStatus admits(EscrowId id, long locked) {
         if (open.contains(id)) {
             return LedgerStatus.ESCROW_ALREADY_OPEN;
@@ -68,8 +74,8 @@ final class Escrows {
     }
 
     /**
-     * Locks free coins of the payer's, lowest serial number first, until they are worth an amount. Returns fewer, perhaps none, if they have
-     * less or needs more coins than one escrow may hold.
+     * Locks free coins of the payer, lowest serial number first, until they are worth the amount. The result is worth
+     * less if the payer lacks the coins, or if they do not fit into one escrow.
      */
     List<Long> lockDeposit(Escrow escrow, long amount) {
         List<Long> deposit = new ArrayList<>();
@@ -103,14 +109,14 @@ final class Escrows {
         state.books.moveToEscrow(escrow.payer(), locked);
     }
 
-    /** The coins go to the payee; returns their value. */
+    /** Pays the coins to the payee, and returns their value. */
     long release(EscrowId id, Escrow escrow, Stamp stamp) {
         long value = refund(id, escrow);
         pay(escrow.payer(), escrow.payee(), escrow.coins(), stamp, escrow.hopKind());
         return value;
     }
 
-    /** Free coins of the payer's go to the payee. The caller has checked that they may. */
+    /** Moves free coins from the payer to the payee. The caller has checked that they may move. */
     void pay(int payer, ClientId payeeId, List<Long> coins, Stamp stamp, HopKind kind) {
         boolean isNew = state.participants.number(payeeId) == 0;
         int payee = state.participants.register(payeeId);
@@ -126,7 +132,7 @@ final class Escrows {
         state.books.credit(payee, value);
     }
 
-    /** Frees the first so many of its coins, but not all. It keeps its place and its deposit. */
+    /** Frees the first {@code count} coins, which must not be all. The escrow stays open and keeps its deposit. */
     void shrink(EscrowId id, Escrow escrow, int count) {
         Escrow rest = escrow.withoutFirst(count);
         escrow.coins().subList(0, count).forEach(coin -> state.coins.free(coin.intValue()));
@@ -134,7 +140,7 @@ final class Escrows {
         state.books.moveToEscrow(escrow.payer(), value(rest) - value(escrow));
     }
 
-    /** The coins are the payer's to dispose of again, as if nothing had been: no hop. Returns their value. */
+    /** Unlocks the coins without adding a hop, and returns their value. */
     long refund(EscrowId id, Escrow escrow) {
         escrow.locked().forEach(coin -> state.coins.free((int) coin));
         open.remove(id);
@@ -143,7 +149,7 @@ final class Escrows {
         return value(escrow);
     }
 
-    /** What the payee would get. */
+    /** The value that the payee gets on release. */
     long value(Escrow escrow) {
         return state.value(escrow.coins());
     }
@@ -152,7 +158,7 @@ final class Escrows {
         return escrow.locked().map(coin -> state.value((int) coin)).sum();
     }
 
-    /** The escrow whose deadline is the earliest, if it has come. */
+    /** The escrow with the earliest deadline, if that has passed. */
     Optional<EscrowId> due(long nowMicros) {
         return deadlines
                 .first()

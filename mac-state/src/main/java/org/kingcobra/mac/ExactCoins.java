@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** Chooses coins that add up to an amount exactly, large ones first. The ledger gives no change. */
+/**
+ * Chooses coins that add up to an amount exactly, large ones first. A client's own payment gets no change from the
+ * ledger.
+ */
 public final class ExactCoins {
     /** Bounds the search on a ledger with unusual denominations. The usual twelve need at most half as many steps. */
     private static final int STEPS_MAX = 1 << 14;
@@ -18,7 +21,10 @@ public final class ExactCoins {
 
     private ExactCoins() {}
 
-    /** Finds a selection whenever there is one, if the values are of the series 1, 2, 5, 10, 20 and so on. */
+    /**
+     * Returns coins worth exactly the amount, or empty if it finds none. If the values are of the series 1, 2, 5, 10,
+     * 20 and so on, it finds a selection whenever one exists.
+     */
     public static <C> Optional<List<C>> exactly(long amount, List<C> coins, ToLongFunction<C> value) {
         NavigableMap<Long, List<C>> byValue =
                 coins.stream().collect(Collectors.groupingBy(value::applyAsLong, TreeMap::new, Collectors.toList()));

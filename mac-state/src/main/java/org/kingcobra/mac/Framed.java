@@ -7,7 +7,8 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /**
- * A command's field number in {@code LedgerCommand} and its bytes: read by hand, so that the columns are not read twice.
+ * A command's field number in {@code LedgerCommand}, and its bytes. The frame is parsed by hand, so that the columns
+ * are read only once.
  *
  * @param body the command's own message
  */
@@ -33,7 +34,10 @@ record Framed(int field, ByteString body) {
         }
     }
 
-    /** A command that is none, in words of our own: replies are state, and the texts of a library change with its version. */
+    /**
+     * Reports a malformed command in a fixed text. Replies are replicated state, and a library's texts change with its
+     * version.
+     */
     static final class MalformedCommandException extends InvalidProtocolBufferException {
         MalformedCommandException(String expected) {
             super("expected " + expected);

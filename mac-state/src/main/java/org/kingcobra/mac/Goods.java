@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * What an issuer owes to the holder of a {@link GoodsReceipt}. The ledger moves the claim, not the goods themselves.
+ * The goods that an issuer owes to the holder of a {@link GoodsReceipt}. The ledger moves the claim, not the goods
+ * themselves.
  *
  * @param commodity 1 to 64 ASCII letters, digits and {@code _./-}, beginning with a letter or digit
  * @param quantity from 1, in the commodity's own unit

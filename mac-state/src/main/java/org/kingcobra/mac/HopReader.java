@@ -23,13 +23,15 @@ import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
- * All hops that a ledger had when the reader was made, oldest first. The reader holds one page of hops, and each coin's
- * holder and value. So its memory does not grow with the hops, and replicas read their archives in order.
+ * Iterates over all hops that a ledger had when the reader was created, oldest first. The reader holds one page of
+ * hops, and each coin's holder and value. So its memory does not grow with the hops, and replicas read their archives
+ * in order.
  *
- * <p>It blocks while it fetches a page. If that throws, nothing is skipped, and the call may be repeated. For one thread.
+ * <p>It blocks while it fetches a page. If that throws, nothing is skipped, and the call may be repeated. It is not
+ * thread-safe.
  */
 public final class HopReader implements Iterator<HopReader.CoinMove> {
-    /** Hops in one answer. */
+    /** The most hops in one answer. */
     public static final int PAGE_HOPS_MAX = 8_192;
 
     private final Function<ByteString, Reply> read;
@@ -42,7 +44,8 @@ public final class HopReader implements Iterator<HopReader.CoinMove> {
     private long fetched;
 
     /**
-     * Reads by a function that answers a query for {@link NamedRequest#TAG}. {@link MacClient#hops} reads from a running group.
+     * Creates a reader from a function that answers queries for {@link NamedRequest#TAG}. For a running group, use
+     * {@link MacClient#hops}.
      *
      * @throws IllegalStateException if the query is refused
      */
@@ -111,7 +114,7 @@ public final class HopReader implements Iterator<HopReader.CoinMove> {
      *
      * @param hop its number in the ledger, from 1
      * @param sequence the batch that made it
-     * @param position its place in the coin's trail, 0 for the coin's issue
+     * @param position its position in the coin's trail, 0 for the coin's issue
      * @param payer the previous holder; the mint for a minted coin, and the payee for change
      * @param value the coin's denomination
      */

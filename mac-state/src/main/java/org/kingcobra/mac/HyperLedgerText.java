@@ -90,8 +90,9 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
     }
 
     /**
-     * Reads any text. A coin belongs to the buyer of its first line, then to each seller in turn. A line is refused if it is
-     * malformed, if its buyer does not hold the coin, or if it changes the coin's denomination.
+     * Parses a ledger file, and never throws. A coin belongs to the buyer of its first line, then to each seller in
+     * turn. A line is refused if it is malformed, if its buyer does not hold the coin, or if it changes the coin's
+     * denomination.
      */
     public static HyperLedgerText parse(String text) {
         return parse(text, false);
@@ -127,7 +128,7 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
         return new HyperLedgerText(lines.accepted(), lines.refused());
     }
 
-    /** Reads any text as an edges file. */
+    /** Parses an edges file, and never throws. */
     public static Lines<Edge> parseEdges(String text) {
         return Lines.parse(text, HyperLedgerText::edge);
     }
@@ -150,11 +151,11 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
     }
 
     /**
-     * One entry for each coin of a transaction. Its commodity is the first for which the payer receives a receipt, or else
-     * {@code payment}. The text has no place for quantities, signatures or barter.
+     * One entry for each coin of a transaction. Its commodity is the first for which the payer receives a receipt, or
+     * else {@code payment}. The text cannot express quantities, signatures or barter.
      *
      * @param mint of the ledger, for the coins' UUIDs
-     * @param names how the parties are written
+     * @param names gives the name of each party
      */
     public static List<Entry> entriesOf(JointTransaction transaction, ClientId mint, Function<ClientId, String> names) {
         List<Entry> entries = new ArrayList<>();

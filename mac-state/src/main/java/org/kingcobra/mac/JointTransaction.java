@@ -34,15 +34,15 @@ import org.kingcobra.mac.wire.SignedTransaction;
 public final class JointTransaction {
     public static final int SIGNERS_MAX = 16;
 
-    /** Coins in all parts together. */
+    /** The most coins in all parts together. */
     public static final int COINS_MAX = 1_024;
 
-    /** Receipts issued or handed over in all parts together. */
+    /** The most receipts that all parts together issue or hand over. */
     public static final int RECEIPTS_MAX = 64;
 
     public static final int REFERENCE_BYTES_MAX = 128;
 
-    /** More than the largest transaction takes. */
+    /** An upper bound on the encoded size of a transaction. */
     static final int BYTES_MAX = 96 << 10;
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra joint transaction 1");
@@ -71,7 +71,7 @@ public final class JointTransaction {
     }
 
     /**
-     * All that one party gives.
+     * The coins and receipts that one party gives.
      *
      * @param reference the signer's own name for the trade, such as an order number; at most 128 bytes of UTF-8
      * @param deadlineMicros agreed time at which the signer's consent ends; new receipts must not expire before it
@@ -109,7 +109,7 @@ public final class JointTransaction {
         PENDING,
         /** Not executed, and it never will be: its deadline has passed, or a coin or receipt has moved on. */
         ABORTED,
-        /** The ledger has forgotten whether it was executed. The trails say where its coins went. */
+        /** The ledger has forgotten whether it was executed. The trails show where its coins went. */
         NOT_KNOWN
     }
 
@@ -235,16 +235,17 @@ public final class JointTransaction {
         return ledger.equals(ledgerId(group, Ledger.NAME));
     }
 
-    /** Ascending by signer. */
+    /** The parts, in the order of their signers' keys. */
     public List<Part> parts() {
         return parts;
     }
 
+    /** The signers, in the order of their keys. */
     public List<ClientId> signers() {
         return parts.stream().map(Part::signer).toList();
     }
 
-    /** The earliest deadline of any part. */
+    /** The earliest deadline of any part, in microseconds of agreed time. */
     public long deadlineMicros() {
         return parts.stream().mapToLong(Part::deadlineMicros).min().orElseThrow();
     }
@@ -288,7 +289,10 @@ public final class JointTransaction {
                 .toByteString();
     }
 
-    /** Returns the transaction, or why the bytes are none. Accepts only the canonical encoding, and verifies no signature. */
+    /**
+     * Decodes a transaction without verifying its signatures. Anything but the canonical encoding gives a reason, not
+     * an exception.
+     */
     public static Decoded<JointTransaction> decode(ByteString bytes) {
         try {
             return Decoded.valid(TransactionMessages.transaction(bytes));

@@ -42,19 +42,24 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.LedgerCommand;
 
 /**
- * The replicated ledger: which coins exist, who holds each, and how each came to them. Every command is one step: there is no state
- * in which a coin is nowhere or in two places. The public methods are for services mounted above, within one of their commands;
- * what they change is undone with it.
+ * The replicated ledger, which records the coins, their holders and their history. Every command is atomic, so each
+ * coin always has exactly one holder or is retired.
+ *
+ * <p>Mount it with {@link #mount(LedgerConfiguration)}, and use it through {@link MacClient}. The instance methods are
+ * for services mounted above, within one of their commands. Their changes are undone if that command is refused.
  */
 public final class Ledger implements Service, StakeRegistry {
+    /** The ledger's tag in the order of services. */
     public static final int TAG = 2;
+
+    /** The name of the ledger's mount. */
     public static final String NAME = "mac";
 
     private static final String COMMAND_EXPECTED = "expected a command of the ledger";
 
-    /** To read one coin of a command and look it up, which lies anywhere in memory, beside what is changed. */
+    /** The cost of reading one coin of a command and looking it up, with a likely cache miss. Changes cost extra. */
     private static final int COIN_STEPS = 2;
-    /** To find a receiver by their key, and to give them a number. */
+    /** The cost of finding a receiver by its key, and of assigning it a number. */
     private static final int RECEIVER_STEPS = 192;
 
     private final LedgerState state;
@@ -67,11 +72,12 @@ public final class Ledger implements Service, StakeRegistry {
     private final Reaper reaper;
     private final QueryHandler queries;
 
+    /** Defines the ledger's state and handlers. Applications call {@link #mount(LedgerConfiguration)} instead. */
     public Ledger(LedgerConfiguration configuration, Definition service) {
         this(configuration, service, TransferRule::new);
     }
 
-    /** With another rule of transfer: tests plant their bugs here. */
+    /** Creates a ledger with another transfer rule. Tests plant their bugs here. */
     Ledger(LedgerConfiguration configuration, Definition service, TransferRule.Factory rules) {
         StateSpace space = service.space();
         service.capacity(Long.MAX_VALUE); // The configuration's budget bounds the maps.
@@ -116,7 +122,7 @@ public final class Ledger implements Service, StakeRegistry {
         service.query(HopsAfter.class, queries::hops);
     }
 
-    /** A handler after which the books must balance, unless it is undone. */
+    /** Wraps a handler with the check that the books balance after it. */
     private <C, R> BiFunction<C, Invocation, R> balancing(BiFunction<C, Invocation, R> handler) {
         return (command, call) -> {
             state.books.undone();
@@ -130,22 +136,26 @@ public final class Ledger implements Service, StakeRegistry {
         };
     }
 
-    /** Where every replica of a group mounts its ledger. */
+    /** Returns the mount of a ledger. All replicas of a group need the same configuration. */
     public static Mount mount(LedgerConfiguration configuration) {
         return Services.mount(TAG, NAME, service -> new Ledger(configuration, service))
                 .withConfiguration(LedgerConfiguration.CODEC.encode(configuration));
     }
 
-    /** The ledger of a stored {@link Mount#configuration}. */
+    /**
+     * Returns the mount for a stored {@link Mount#configuration}.
+     *
+     * @throws MalformedStateException if the bytes are not a ledger's configuration
+     */
     public static Mount mount(ByteString configuration) throws MalformedStateException {
         return mount(LedgerConfiguration.CODEC.decode(configuration));
     }
 
-    /** Executes a transfer. It has a decoder of its own, which makes no object for a coin. */
+    /** Executes a transfer. Transfers have their own decoder, which allocates no object per coin. */
     @Override
     public Reply apply(Ordered command, Context context) {
         try {
-            state.books.undone(); // a call of a service above may have thrown
+            state.books.undone(); // A call by a service above may have thrown.
             Reply reply = transfer(Framed.read(command.payload()), command);
             if (reply.effective()) {
                 state.books.balance();
@@ -153,10 +163,10 @@ public final class Ledger implements Service, StakeRegistry {
             return reply;
         } catch (MalformedCommandException e) {
             return Reply.malformed(COMMAND_EXPECTED + ": " + e.getMessage());
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) { // whose texts are a library's
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) { // Their texts come from a library.
             return Reply.malformed(COMMAND_EXPECTED);
         } finally {
-            // The host undoes a command that is refused or throws. The next caller may be a service above.
+            // The executor undoes a command that is refused or throws. The next caller may be a service above.
             state.books.undone();
         }
     }
@@ -172,7 +182,7 @@ public final class Ledger implements Service, StakeRegistry {
         return isBatch ? transfers.each(command) : transfers.allOrNothing(command);
     }
 
-    /** Refunds what is due, then lets the reaper run at its intervals. */
+    /** Refunds the escrows that are due, then runs the reaper if its interval has passed. */
     @Override
     public void onTime(Ordered cause, Context context) {
         state.books.undone(); // as before a command
@@ -184,33 +194,37 @@ public final class Ledger implements Service, StakeRegistry {
     }
 
     /**
-     * Locks coins of the payer's until they are released, refunded or due. All of them or none.
+     * Puts coins of the payer into escrow, all or none, until they are released, refunded or due.
      *
-     * @param deadlineMicros agreed time from which they go back; in the past, they do so when time next advances
+     * @param deadlineMicros agreed time at which the coins return. If it has passed, they return when time next
+     *     advances
      */
     public LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
         return balanced(escrowCommands.hold(id, payer, payee, coins, deadlineMicros));
     }
 
-    /** The coins go to the payee. Refused from the deadline on. */
+    /** Pays an escrow's coins to its payee. From the deadline on, it returns {@link LedgerStatus#DEADLINE_PASSED}. */
     public LedgerStatus release(EscrowId id, Ordered cause) {
         return balanced(escrowCommands.release(id, cause));
     }
 
     /**
-     * The first so many coins of an escrow go to somebody, or none does. The rest keeps the escrow's place, however
-     * little it is worth: so a service that calls this must bound the number of its escrows.
+     * Pays the first {@code coins} coins of an escrow to any payee, all or none. The rest stays in escrow, however
+     * little it is worth. So a service that calls this must limit the number of its escrows.
      */
     public LedgerStatus releasePart(EscrowId id, ClientId payee, int coins, Ordered cause) {
         return balanced(escrowCommands.releasePart(id, payee, coins, cause));
     }
 
-    /** As {@link #hold} and {@link #release} in one step, which needs no place for an escrow. */
+    /** As {@link #hold} and {@link #release} in one step, which works even if the table of escrows is full. */
     public LedgerStatus pay(ClientId payer, ClientId payee, List<CoinId> coins, Ordered cause) {
         return balanced(escrowCommands.pay(payer, payee, coins, cause));
     }
 
-    /** The coins are the payer's to dispose of again. */
+    /**
+     * Returns an escrow's coins to its payer. If no such escrow is open, it returns
+     * {@link LedgerStatus#ESCROW_UNKNOWN}.
+     */
     public LedgerStatus refund(EscrowId id) {
         return balanced(escrowCommands.refund(id));
     }
@@ -220,7 +234,9 @@ public final class Ledger implements Service, StakeRegistry {
         return status;
     }
 
-    /** Who holds a coin; nobody once it is retired. A coin in escrow is still its payer's. */
+    /**
+     * The holder of a coin, or empty if the coin is unknown or retired. A coin in escrow still belongs to its payer.
+     */
     public Optional<ClientId> owner(CoinId coin) {
         return state.exists(coin.serial()) ? state.owner((int) coin.serial()) : Optional.empty();
     }
@@ -230,63 +246,70 @@ public final class Ledger implements Service, StakeRegistry {
         return balance(client);
     }
 
-    /** Value of the coins that somebody holds and that are not in escrow. */
+    /** The value of a participant's coins, without those in escrow. */
     public long balance(ClientId participant) {
         int number = state.participants.number(participant);
         return number == 0 ? 0 : state.participants.balance(number);
     }
 
-    /** The value of all that a client holds, in escrow or not. */
+    /** The value of a client's coins, including those in escrow. */
     @Override
     public long stake(ClientId client) {
         int number = state.participants.number(client);
         return number == 0 ? 0 : state.participants.balance(number) + state.participants.escrowed(number);
     }
 
-    /** What a coin is worth; 0 if there is none of this number. */
+    /** The value of a coin, or 0 if it does not exist. */
     public long value(CoinId coin) {
         return state.exists(coin.serial()) ? state.value((int) coin.serial()) : 0;
     }
 
-    /** A coin's holders, newest first, each hop with its proof; at most {@link Trail#HOPS_MAX}. Empty if there is no such coin. */
+    /**
+     * A coin's newest holders with their proofs, at most {@link Trail#HOPS_MAX}. It is empty if the coin does not
+     * exist.
+     */
     public Optional<Trail> trail(CoinId coin) {
         return queries.trail(coin.serial(), 0, Trail.HOPS_MAX);
     }
 
-    /** As {@link #trail}, without proofs; empty for no coin. Only archived hops count as work. */
+    /** As {@link #trail}, without proofs. The path of an unknown coin is empty. Only archived hops count as work. */
     public HopPath path(CoinId coin) {
         return queries.path(coin.serial());
     }
 
-    /** As {@link #trail}, for a verifier that trusts the root of the state as it is now: to be called between two batches. */
+    /** As {@link #trail}, for a verifier that trusts the current state root. Call it between two batches. */
     public Optional<TrailProof> trailProof(CoinId coin) {
         return trail(coin).map(trail -> new TrailProof(trail, rootProofs.now()));
     }
 
-    /** Where all the value is. */
+    /** The totals of minted, held, escrowed and retired value. */
     public Supply supply() {
         return state.books.supply();
     }
 
-    /** What proofs of hops and of participants lead to at the moment. */
+    /** The current Merkle roots of the hops and of the participants. */
     public LedgerRoots roots() {
         return state.roots();
     }
 
+    /** The ledger's settings, which never change. */
     public LedgerConfiguration configuration() {
         return state.configuration;
     }
 
-    /** Recomputes everything that is kept twice, for tests: takes time in proportion to all coins. */
+    /**
+     * Recomputes all balances and totals, and returns the inconsistencies. It is meant for tests, because it reads
+     * every coin's trail.
+     */
     public List<String> audit() {
         return new Audit(state, escrows).findings();
     }
 
     /**
-     * A coin's newest holders without any proof, for services above the ledger, which believe its state.
+     * A coin's newest holders without proofs, for services above the ledger, which trust its state.
      *
-     * @param hopsClaimed how many there are, {@link Trail#HOPS_MAX} at the most
-     * @param holders newest first, as far as their hops lead from one to the next
+     * @param hopsClaimed the length of the trail, up to {@link Trail#HOPS_MAX}
+     * @param holders newest first, as far as each hop links to the one before
      */
     public record HopPath(int hopsClaimed, List<ClientId> holders) {
         public HopPath {

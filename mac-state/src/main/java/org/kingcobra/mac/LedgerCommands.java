@@ -28,10 +28,12 @@ public final class LedgerCommands {
      */
     public record Mint(long denomination, int count, ClientId receiver, long firstSerial, ByteString nonces)
             implements Command<Minted> {
+        /** Issues coins without proof of work. */
         public Mint(long denomination, int count, ClientId receiver, long firstSerial) {
             this(denomination, count, receiver, firstSerial, ByteString.EMPTY);
         }
 
+        /** Issues coins with the next serial numbers, without proof of work. */
         public Mint(long denomination, int count, ClientId receiver) {
             this(denomination, count, receiver, 0);
         }
@@ -40,7 +42,7 @@ public final class LedgerCommands {
     /** New coins with consecutive serial numbers. */
     public record Minted(CoinId first, int count) {}
 
-    /** A coin, and how often its holder believes that it has moved. */
+    /** A coin, and the number of moves that its holder expects it to have made. */
     public record CoinAt(long serial, int hop) {
         public CoinAt {
             checkArgument(hop >= 0, "expected a hop of at least 0, got %s", hop);
@@ -55,7 +57,11 @@ public final class LedgerCommands {
 
     /** Puts 1 to 4,096 coins into escrow. If the payee is the payer, they are set aside for a payment slip. */
     public record OpenEscrow(ClientId payee, List<CoinAt> coins, long deadlineMicros) implements Command<EscrowId> {
-        /** Of spends that all name the payee. */
+        /**
+         * Creates the command from spends that all have the payee as their receiver.
+         *
+         * @throws IllegalArgumentException if there is no spend, or the receivers differ
+         */
         public OpenEscrow(List<Spend> spends, long deadlineMicros) {
             this(payeeOf(spends), CoinAt.of(spends), deadlineMicros);
         }
@@ -68,7 +74,7 @@ public final class LedgerCommands {
         }
     }
 
-    /** Gives up to {@value #COINS_MAX} coins up for good, all or none. */
+    /** Retires 1 to {@value #COINS_MAX} coins permanently, all or none. */
     public record Retire(List<CoinAt> coins) implements Command<Done> {
         public static final int COINS_MAX = 32_768;
 
@@ -80,21 +86,21 @@ public final class LedgerCommands {
                     coins.size());
         }
 
-        /** Ignores the receivers of the spends. */
+        /** Creates the command for the coins of these spends, and ignores their receivers. */
         public static Retire of(List<Spend> spends) {
             return new Retire(CoinAt.of(spends));
         }
     }
 
-    /** Harvests retired coins now, and answers with their number. */
+    /** Runs the reaper now, and answers with the number of retired coins that it has reaped. */
     public record Reap() implements Command<Integer> {}
 
     /**
-     * Brings a payment slip. Only the receiver that it names may.
+     * Redeems a payment slip. Only the slip's receiver may send it.
      *
      * @param slip see {@link PaymentSlip#encode}
-     * @param spentHop 0, or the number of the hop by which a coin of the slip left the payer. That spares the ledger a search
-     *     that may be too much work. A wrong number is ignored
+     * @param spentHop 0, or the number of the hop by which a coin of the slip left the payer. That spares the ledger a
+     *     search that may be too much work. A wrong number is ignored
      */
     public record Redeem(ByteString slip, long spentHop) implements Command<Redeemed> {
         public Redeem(PaymentSlip slip) {
@@ -115,17 +121,20 @@ public final class LedgerCommands {
      */
     public record ProveTrail(CoinId coin, long fromHop) implements Command<ByteString> {}
 
-    /** All spends or none. */
+    /** Returns the payload of a transfer that executes all spends or none. */
     public static ByteString transfer(List<Spend> spends) {
         return TransferColumns.of(spends).allOrNothing();
     }
 
-    /** Each spend for itself. {@link TransferColumns} builds the same faster. */
+    /**
+     * Returns the payload of a transfer that executes each spend independently. {@link TransferColumns} builds it
+     * faster.
+     */
     public static ByteString transferBatch(List<Spend> spends) {
         return TransferColumns.of(spends).each();
     }
 
-    /** The coins that a payment made here spends. */
+    /** Decodes the spends of a payload that this class has built. */
     static List<Spend> spends(ByteString payment) {
         try {
             LedgerCommand command = LedgerCommand.parseFrom(payment);
@@ -148,11 +157,13 @@ public final class LedgerCommands {
         record Paid() implements Redeemed {}
 
         /**
-         * No coin has moved, because the payer gave one of them to somebody else. The services above the ledger have heard of it.
+         * No coin has moved, because the payer gave one of them to somebody else. The services above the ledger have
+         * received a {@link LedgerEvents.DoubleSpendAttempted}.
          *
          * @param bytes the encoded {@link #evidence()}
          */
         record DoubleSpent(ByteString bytes) implements Redeemed {
+            /** Decodes the proof of the double spend. */
             public DoubleSpend evidence() {
                 return Encodings.trusted(DoubleSpend.decode(bytes));
             }

@@ -10,28 +10,29 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.mac.internal.ledger.Coins;
 
 /**
- * What a ledger is founded with; part of its state root, so that replicas founded differently notice at once.
+ * The settings of a ledger, which never change. They are part of its state root, so replicas with different settings
+ * notice at once. Each constructor throws an {@link IllegalArgumentException} for a value outside its range.
  *
  * @param mint the only identity that issues coins
- * @param supplyCap the most value that may exist at a time: retired coins make room for new ones
- * @param denominations the values that a coin may have, ascending
- * @param budget what holders may leave in the replicas' memory
- * @param proofOfWork what the mint must compute for each new coin
+ * @param supplyCap the most value that may exist at a time; retired coins do not count
+ * @param denominations the 1 to {@value #DENOMINATIONS_MAX} values that a coin may have, ascending
+ * @param budget the limits on the memory that holders can use in the replicas
+ * @param proofOfWork the work that the mint must prove for each new coin
  */
 public record LedgerConfiguration(
         ClientId mint, long supplyCap, List<Long> denominations, Budget budget, ProofOfWork proofOfWork) {
     /**
-     * What holders may leave in the replicas' memory. Each move of a coin leaves a hop of up to 32 bytes there for ever, so a coin may move
-     * only so often in each period: the holder of k coins leaves at most k times that many hops. Periods begin at multiples of their
-     * length.
+     * The limits on the memory that holders can use in the replicas. Each move of a coin adds a permanent hop of up to
+     * 32 bytes. So the moves of a coin in one period are limited. Periods begin at multiples of their length.
      *
-     * @param coinMoves moves of one coin in one period, {@value #COIN_MOVES_MIN} to {@value Coins#MOVES_MAX}; the first move to a new
-     *     participant counts as {@value LedgerState#NEWCOMER_MOVES}
-     * @param periodMicros agreed time
-     * @param escrows places for open escrows. Once half of them are taken, a new one locks coins of its payer worth more than two
-     *     places' share of the supply, so that nobody can fill them with small coins. What it locks beyond its value always comes back.
-     *     Goods receipts and the ids of recent joint transactions each have as many places
-     * @param escrowMicros agreed time until the latest deadline that an escrow may have, and the latest expiry of goods
+     * @param coinMoves moves of one coin in one period, {@value #COIN_MOVES_MIN} to {@value Coins#MOVES_MAX}; the first
+     *     move to a new participant counts as {@value LedgerState#NEWCOMER_MOVES}
+     * @param periodMicros the length of a period, in agreed time
+     * @param escrows the most open escrows. Once half of them are open, a new one must lock more than 2 /
+     *     {@code escrows} of the supply, so small coins cannot fill the table. The part beyond its own value is a
+     *     deposit, which always returns. Goods receipts and the ids of recent joint transactions each have the same
+     *     limit
+     * @param escrowMicros how far ahead the deadline of an escrow and the expiry of goods may lie, in agreed time
      */
     public record Budget(int coinMoves, long periodMicros, int escrows, long escrowMicros) {
         static final int COIN_MOVES_MIN = 16;
@@ -57,17 +58,17 @@ public record LedgerConfiguration(
 
     public static final int DENOMINATIONS_MAX = 256;
 
-    /** So that what one command moves can be added up. */
+    /** The largest denomination, which keeps the sum of one command's coins within a {@code long}. */
     public static final long DENOMINATION_MAX = Long.MAX_VALUE / SpendColumns.COINS_MAX;
 
     static final Codec<LedgerConfiguration> CODEC = RecordCodec.of(LedgerConfiguration.class);
 
-    /** Without proof of work. */
+    /** Creates a configuration without proof of work. */
     public LedgerConfiguration(ClientId mint, long supplyCap, List<Long> denominations, Budget budget) {
         this(mint, supplyCap, denominations, budget, ProofOfWork.NONE);
     }
 
-    /** With the usual budget. */
+    /** Creates a configuration with {@link Budget#USUAL} and without proof of work. */
     public LedgerConfiguration(ClientId mint, long supplyCap, List<Long> denominations) {
         this(mint, supplyCap, denominations, Budget.USUAL);
     }
@@ -93,7 +94,7 @@ public record LedgerConfiguration(
                 largest <= DENOMINATION_MAX, "expected denominations up to %s, got %s", DENOMINATION_MAX, largest);
     }
 
-    /** The denominations of most currencies: 1, 2, 5, 10, ... up to 5,000. */
+    /** Returns a configuration with the denominations of most currencies: 1, 2, 5, 10 and so on, up to 5,000. */
     public static LedgerConfiguration usual(ClientId mint, long supplyCap) {
         return new LedgerConfiguration(
                 mint, supplyCap, List.of(1L, 2L, 5L, 10L, 20L, 50L, 100L, 200L, 500L, 1_000L, 2_000L, 5_000L));

@@ -9,9 +9,9 @@ public final class LedgerEvents {
     private LedgerEvents() {}
 
     /**
-     * Somebody signed a payment slip for a coin and gave the coin to somebody else.
+     * A payer signed a payment slip for a coin and gave the coin to somebody else.
      *
-     * @param receiver whom the slip promised the coin, and who brought it in time
+     * @param receiver the client to which the slip promised the coin, and which redeemed the slip in time
      * @param evidence decodes and verifies as a {@link DoubleSpend}
      */
     public record DoubleSpendAttempted(ClientId spender, ClientId receiver, CoinId coin, ByteString evidence)
@@ -23,7 +23,7 @@ public final class LedgerEvents {
     /**
      * Coins in escrow went back to the payer, by the payee's own command or at the deadline.
      *
-     * @param atDeadline whether it was the deadline
+     * @param atDeadline whether the deadline caused the refund
      */
     public record EscrowRefunded(EscrowId id, ClientId payer, ClientId payee, long value, boolean atDeadline)
             implements DomainEvent {}

@@ -12,7 +12,7 @@ import org.kingcobra.mac.ledger.HopKind;
 
 /** The ledger's queries and their answers; {@link MacClient} sends them for you. Each is a linearizable read. */
 public final class LedgerQueries {
-    /** Coins or participants that one query may name, and coins in one page. */
+    /** The most coins or participants in one query, and the most coins in one page. */
     public static final int ASKED_MAX = 8_192;
 
     private LedgerQueries() {}
@@ -54,16 +54,20 @@ public final class LedgerQueries {
     /** A free coin, and how often it has moved. */
     public record HeldCoin(CoinId id, int hop, long denomination) {}
 
-    /** Asks where all the value is. */
+    /** Asks for the totals of the {@link Supply}. */
     public record TotalSupply() implements Query<Supply> {}
 
     /** Asks for the coin that is issued next. */
     public record NextSerial() implements Query<CoinId> {}
 
-    /** Asks for a coin's trail from its newest hop, or from the {@link Trail#nextHop} of the part before unless that is 0. */
+    /**
+     * Asks for a page of a coin's trail.
+     *
+     * @param fromHop 0 for the newest hop, or the {@link Trail#nextHop} of the previous page
+     */
     public record TrailOf(CoinId coin, long fromHop) implements Query<Trail> {}
 
-    /** Asks what became of an encoded {@link JointTransaction} for this ledger, signed or not. */
+    /** Asks for the outcome of an encoded {@link JointTransaction} for this ledger, signed or not. */
     public record OutcomeOf(ByteString transaction) implements Query<JointTransaction.Outcome> {
         public OutcomeOf(JointTransaction transaction) {
             this(transaction.encode());
@@ -98,20 +102,20 @@ public final class LedgerQueries {
     /**
      * One hop of a page.
      *
-     * @param receiver its place in the page's receivers, from 0
+     * @param receiver its index in the page's receivers, from 0
      * @param value the coin's value at position 0, and 0 at later ones
      */
     public record HopRow(int serial, int position, HopKind kind, long sequence, int receiver, long value) {}
 
-    /** What can be done with a coin. */
+    /** The state of a coin. */
     public enum CoinCondition {
-        /** Its holder can dispose of it. */
+        /** The holder can spend the coin. */
         FREE,
-        /** Promised to a payee, still its payer's. */
+        /** The coin is locked for a payee, and still belongs to its payer. */
         IN_ESCROW,
-        /** Reference count 0, to be harvested. */
+        /** The coin has no holder, and waits for the reaper. */
         RETIRED,
-        /** Gone for good. */
+        /** The reaper has taken the coin out of circulation permanently. */
         REAPED
     }
 }

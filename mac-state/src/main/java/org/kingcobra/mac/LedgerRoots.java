@@ -6,9 +6,14 @@ import org.kingcobra.bft.state.SpaceRoots;
 import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.internal.ledger.Participants;
 
-/** The roots that proofs lead to: of all hops, and of all participants by number. Both are collections of the ledger's state. */
+/**
+ * The Merkle roots of two collections of the ledger's state: all hops, and all participants. Proofs are verified
+ * against them.
+ */
 public record LedgerRoots(Digest hops, Digest participants) {
-    /** Those of the ledger whose state these roots open; empty if they are of no ledger's state. */
+    /**
+     * Extracts the two roots from those of a service's collections. It returns empty if the service is not a ledger.
+     */
     public static Optional<LedgerRoots> in(SpaceRoots opening) {
         return opening.of(HopHistory.COLLECTION)
                 .flatMap(hops ->

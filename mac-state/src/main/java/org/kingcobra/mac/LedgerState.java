@@ -18,9 +18,12 @@ import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.internal.ledger.Participants;
 import org.kingcobra.mac.ledger.HopKind;
 
-/** All that the ledger's rules read and write. */
+/** The state that the ledger's rules read and write. */
 final class LedgerState {
-    /** What the first move to a new participant counts as: they take up as much memory as so many hops, for ever. */
+    /**
+     * The first move to a new participant counts as this many moves, because a participant takes as much memory as that
+     * many hops.
+     */
     static final int NEWCOMER_MOVES = 8;
 
     final LedgerConfiguration configuration;
@@ -36,7 +39,7 @@ final class LedgerState {
     /** The first hop of this period: a coin whose newest hop is older has not moved in it. */
     private final ReplicatedCell<Long> periodHop;
 
-    /** The same for ever, read from the first command that needs it. */
+    /** The group's id never changes. It is read from the first command that needs it. */
     private Optional<Digest> group = Optional.empty();
 
     LedgerState(LedgerConfiguration configuration, StateSpace state) {
@@ -62,7 +65,7 @@ final class LedgerState {
         }
     }
 
-    /** When a coin that has moved too often may move again, in agreed time; 0 before there is any. */
+    /** The agreed time at which the period ends, or 0 before the group has agreed on a time. */
     long periodEndsMicros() {
         return periodEnds.get();
     }
@@ -93,7 +96,7 @@ final class LedgerState {
         return serial >= 1 && serial <= coins.count();
     }
 
-    /** Nobody once the coin is retired. */
+    /** The holder, or empty if the coin is retired. */
     Optional<ClientId> owner(int serial) {
         return coins.isRetired(serial) ? Optional.empty() : Optional.of(participants.id(coins.holder(serial)));
     }
@@ -116,24 +119,24 @@ final class LedgerState {
         return coins.position(serial);
     }
 
-    /** Whether so many coins can go to a receiver, perhaps a new one. */
+    /** Whether the logs can take the hops of this many coins, and the receiver if it is new. */
     boolean hasCapacity(int coins, ClientId receiver) {
         return hops.remaining() >= coins && (!participants.isFull() || participants.number(receiver) != 0);
     }
 
-    /** The coin goes to a new holder, and its trail grows by one hop. Balances are the caller's. */
+    /** Moves a coin to a new holder, and adds one hop to its trail. The caller updates the balances. */
     void move(int serial, int receiver, HopHistory.Stamp stamp, int element, HopKind kind) {
         long newest = coins.newest(serial);
         HopHistory.Link link = new HopHistory.Link(Coins.hop(newest), position(serial) + 1, kind);
         coins.move(serial, receiver, hops.append(serial, receiver, stamp, element, link), movesSoFar(newest) + 1);
     }
 
-    /** As {@link #move} for the first so many transfers of a run. */
+    /** As {@link #move} for the first {@code count} transfers of a run. */
     void moveAll(CoinRun run, int count, HopHistory.Stamp stamp, int firstElement) {
         coins.moveAll(run, count, hops.appendAll(run, count, stamp, firstElement), periodHop.get());
     }
 
-    /** To be called after a coin has moved to a participant who was new. */
+    /** Counts the extra moves of a coin that has just gone to a new participant. */
     void countNewcomer(int serial) {
         coins.addMoves(serial, NEWCOMER_MOVES - 1);
     }
@@ -154,7 +157,7 @@ final class LedgerState {
         return journal.mark();
     }
 
-    /** Takes back what a rule did since the mark. */
+    /** Undoes all changes since the mark. */
     void undoTo(int mark) {
         journal.undoTo(mark);
         books.undone();

@@ -8,53 +8,59 @@ import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
 
 /**
- * What the ledger answers, in descending precedence: a command or a single transfer is answered with the first that applies.
- * Codes of single transfers fit one byte on the wire.
+ * The ledger's statuses, in descending precedence: a command or a single transfer gets the first that applies. The
+ * codes of single transfers fit into one byte on the wire.
  */
 public enum LedgerStatus implements Status {
     DONE(CoreStatus.DONE.code()),
 
-    // any command on coins, for each coin in the order in which they are named
+    // Any command on coins checks these for each coin, in the command's order.
     /** No coin has this serial number. */
     COIN_UNKNOWN(100),
     /** Nobody has this participant number. */
     RECEIVER_UNKNOWN(101),
-    /** The coin has not moved as often as the signer says. */
+    /** The signed hop lies in the future: the coin has made fewer moves. */
     HOP_NOT_REACHED(102),
-    /** The coin has moved on more than 1,024 times since. The ledger does not look back so far: the signer may have made this transfer. */
+    /**
+     * The coin has moved more than 1,024 times since the signed hop. The ledger does not look back that far, so the
+     * signer may have made this transfer.
+     */
     HOP_TOO_LONG_AGO(113),
-    /** At a hop gone by: the signer did not hold the coin then. At the newest: they do not hold it now. */
+    /** The signer did not hold the coin at the signed hop. */
     NOT_THE_OWNER(103),
-    /** The signer did this already: the coin left them at that hop for the same receiver. */
+    /** The signer has already made this transfer: the coin went from that hop to the same receiver. */
     ALREADY_TRANSFERRED(104),
-    /** The coin has moved on since: the first receiver has it. */
+    /** The coin has left the signed hop by another payment. */
     HOP_GONE_BY(106),
-    /** The coin's reference count is 0. */
+    /** The coin is retired. */
     COIN_RETIRED(107),
-    /** The coin is promised to somebody until the escrow is released or refunded. */
+    /** The coin is locked until its escrow is released or refunded. */
     COIN_IN_ESCROW(108),
-    /** One command that takes all coins or none names this one twice. */
+    /** An all-or-nothing command lists this coin twice. */
     COIN_NAMED_TWICE(109),
-    /** The coin has moved as often as a coin can: only retiring it is left. */
+    /** The coin has made the most moves that a coin can make. It can only be retired. */
     COIN_WORN_OUT(110),
-    /** The coin has moved as often as it may in this period; the answer says when the next one begins. */
+    /** The coin has used up its moves of this period. The answer says when the next period begins. */
     COIN_MOVED_TOO_OFTEN(112),
-    /** None at all, or more than one command or one escrow can hold. */
+    /** The command has no coin, or more coins than a command or an escrow can hold. */
     COIN_COUNT_OUT_OF_RANGE(111),
 
     // the mint
-    /** Only the mint that the ledger was founded with issues coins. */
+    /** Only the mint of the ledger's configuration may issue coins. */
     NOT_THE_MINT(120),
+    /** The ledger's configuration has no such denomination. */
     DENOMINATION_UNKNOWN(121),
-    /** The serial number was given out once; it never is again, even after the coin is reaped. */
+    /** The serial number is taken. It is never used again, even after its coin is reaped. */
     SERIAL_ALREADY_MINTED(122),
-    /** Serial numbers are consecutive. */
+    /** The serial number is not the next one. Serial numbers are consecutive. */
     SERIAL_NOT_NEXT(123),
+    /** The new coins would exceed {@link LedgerConfiguration#supplyCap}. */
     SUPPLY_CAP_EXCEEDED(124),
     /** The ledger demands a {@link ProofOfWork} for each new coin; the answer says how many digits. */
     WORK_NOT_PROVED(125),
 
     // escrow
+    /** No open escrow has this id. It may have been released or refunded. */
     ESCROW_UNKNOWN(130),
     ESCROW_ALREADY_OPEN(131),
     DEADLINE_NOT_IN_THE_FUTURE(132),
@@ -62,13 +68,16 @@ public enum LedgerStatus implements Status {
     NOT_THE_PAYER(133),
     /** Only the payee refunds before the deadline. */
     NOT_THE_PAYEE(134),
-    /** From the deadline on the coins go back to the payer. */
+    /** The deadline of the escrow, slip or transaction has passed. */
     DEADLINE_PASSED(135),
-    /** Half of the places are taken, and the payer has not as much as an escrow locks now; the answer says how much that is. */
+    /**
+     * The table of escrows is at least half full, and the payer cannot lock the required value. The answer states that
+     * value.
+     */
     TOO_MANY_ESCROWS(136),
-    /** Nothing stays in escrow for so long; the answer says until when. */
+    /** The deadline is too far ahead. The answer states the latest one. */
     DEADLINE_TOO_FAR(138),
-    /** Until the deadline these coins go to whom a payment slip names, perhaps their holder. */
+    /** The coins are set aside for a payment slip. Until the deadline, only a slip can free them. */
     SET_ASIDE_FOR_SLIPS(139),
 
     // payments by services
@@ -83,9 +92,9 @@ public enum LedgerStatus implements Status {
     AMOUNT_NOT_PAYABLE(174),
 
     // payment slips
-    /** Not signed by the payer that it names, or for another group. */
+    /** The slip lacks its payer's signature, or belongs to another group. */
     SLIP_NOT_SIGNED(150),
-    /** Only the receiver whom the slip names brings it. */
+    /** Only the slip's receiver may redeem it. */
     NOT_THE_RECEIVER(151),
 
     // joint transactions; the first three and the deadline are checked before any coin
@@ -99,18 +108,20 @@ public enum LedgerStatus implements Status {
     RECEIPT_UNKNOWN(163),
     /** A coin has another value than the terms state, or a receipt has other goods, another holder or another hop. */
     NOT_AS_DESCRIBED(164),
-    /** Places for receipts are scarce, and the issuer cannot lock the deposit; the answer states the amount. */
+    /** The table of receipts is full, or the issuer cannot lock the required deposit. The answer states the amount. */
     TOO_MANY_RECEIPTS(165),
 
-    // anything
-    /** The state of this very large ledger was opened for a proof a moment ago; ask again in a second of agreed time. */
+    // any command
+    /**
+     * This very large ledger has just computed its roots for another proof. Ask again after a second of agreed time.
+     */
     OPENED_A_MOMENT_AGO(143),
-    /** The ledger has no room for this many more coins, hops or participants. */
+    /** The ledger cannot store this many more coins, hops or participants. */
     LEDGER_FULL(141),
-    /** The host or a service mounted above refused the command; the reply's own status says why. */
+    /** The replica or a service mounted above refused the command. The reply's own status says why. */
     REFUSED_ELSEWHERE(142);
 
-    /** Names these statuses to {@link Statuses}. */
+    /** Registers these statuses with {@link Statuses}. */
     public static final class Catalogue implements Statuses.Catalogue {
         @Override
         public List<Status> statuses() {
@@ -135,12 +146,16 @@ public enum LedgerStatus implements Status {
         return this == DONE;
     }
 
-    /** Refuses the command at hand with this status, unless it is {@link #DONE}. */
+    /**
+     * Refuses the current command with this status, unless it is {@link #DONE}.
+     *
+     * @throws RefusedException for any other status
+     */
     public void orRefuse() {
         RefusedException.unless(isDone(), this);
     }
 
-    /** Whether the coin at this hop is out of the signer's hand for good. */
+    /** Whether the signer can never spend the coin at this hop. */
     boolean isFinal() {
         return switch (this) {
             case COIN_UNKNOWN,
@@ -154,7 +169,7 @@ public enum LedgerStatus implements Status {
         };
     }
 
-    /** How a command to the ledger ended, whether the ledger or the host answered. */
+    /** The status of a reply, or {@link #REFUSED_ELSEWHERE} if the ledger has no such status. */
     public static LedgerStatus of(Reply reply) {
         return ALL.stream()
                 .filter(status -> status.code == reply.status())

@@ -40,15 +40,18 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.TransferReply;
 
 /**
- * One identity's access to a group's ledger. Futures complete as those of {@link Client} do; a refusal is an {@link Answer} too,
- * and questions are reads. All that pay through one {@link Client} share its {@link Wallet}. Nothing that an honest program does with its
- * coins through this class can be taken for a crime: not two devices, not a crash at any moment. A method that throws has sent nothing and
- * never will; {@link #coins} then has new handles of its coins. Safe to use from any thread.
+ * One identity's access to a group's ledger. It is thread-safe. Futures complete as those of {@link Client} do, and a
+ * refusal is an {@link Answer} too. Queries are linearizable reads.
+ *
+ * <p>All payments through one {@link Client} share its {@link Wallet}. A program that uses its coins only through this
+ * class cannot be convicted of a double spend, even with two devices or after a crash. A method that throws has sent
+ * nothing and never will. {@link #coins} then returns new handles for its coins.
  */
 public final class MacClient {
     private final Client client;
     private final Wallet wallet;
 
+    /** Uses the client's {@link Wallet}. To make payments survive a crash, call {@link Wallet#open} first. */
     public MacClient(Client client) {
         this.client = client;
         this.wallet = Wallet.of(client);
@@ -58,7 +61,10 @@ public final class MacClient {
         return client.id();
     }
 
-    /** Issues coins, if this is the mint's identity; completes with the first of them. */
+    /**
+     * Issues {@code count} coins of one denomination, and answers with the id of the first. Only the mint's identity
+     * may do this.
+     */
     public CompletableFuture<Answer<CoinId>> mint(long denomination, int count, ClientId receiver) {
         return mint(new Mint(denomination, count, receiver));
     }
@@ -81,12 +87,12 @@ public final class MacClient {
         return client.groupId();
     }
 
-    /** Handles of all free coins that the ledger says are mine, but for those in payments that have no answer yet. */
+    /** Returns handles for all free coins of this client, except those in payments that have no answer yet. */
     public CompletableFuture<Answer<List<MacCoin>>> coins() {
         return coinsWorth(Long.MAX_VALUE);
     }
 
-    /** As {@link #coins()}, but stops after the page at which they are worth at least so much. */
+    /** As {@link #coins()}, but stops after the page at which they are worth at least this amount. */
     public CompletableFuture<Answer<List<MacCoin>>> coinsWorth(long amount) {
         return coinsFrom(1, amount, new ArrayList<>());
     }
@@ -106,7 +112,10 @@ public final class MacClient {
         });
     }
 
-    /** The handle of a coin that somebody says they sent. It is refused unless the coin is mine and free. */
+    /**
+     * Returns the handle of a coin that another party claims to have sent. It is refused unless this client holds the
+     * coin, and the coin is free.
+     */
     public CompletableFuture<Answer<MacCoin>> receive(CoinId id) {
         return then(client.submit(new HoldersOf(List.of(id))), coins -> {
             CoinState coin = coins.get(0);
@@ -153,9 +162,9 @@ public final class MacClient {
     }
 
     /**
-     * What became of a payment that was sent again.
+     * The result of a payment that was sent again.
      *
-     * @param statuses one a coin, in the order of the spends
+     * @param statuses one for each coin, in the order of the spends
      */
     public record Settled(List<Spend> spends, List<LedgerStatus> statuses) {
         public Settled {
@@ -163,7 +172,7 @@ public final class MacClient {
             statuses = List.copyOf(statuses);
         }
 
-        /** Of all coins together. Only {@link Outcome#NOT_PAID} allows to pay again. */
+        /** The outcome for all coins together. It is safe to pay again only after {@link Outcome#NOT_PAID}. */
         public Outcome outcome() {
             List<Outcome> outcomes =
                     statuses.stream().map(Outcome::of).distinct().toList();
@@ -178,15 +187,15 @@ public final class MacClient {
         /** No coin went to its receiver. */
         NOT_PAID,
         /**
-         * The answer does not say, or some coins went and others did not: {@link Settled#statuses} has each. {@link #trail} says to whom a
-         * coin went after the hop that was spent.
+         * The outcome is unknown, or only some coins moved: see {@link Settled#statuses}. {@link #trail} shows where a
+         * coin went after the signed hop.
          */
         NOT_KNOWN;
 
         private static Outcome of(LedgerStatus status) {
             return switch (status) {
                 case DONE, ALREADY_TRANSFERRED -> PAID;
-                // the last two are answered before the ledger looks at the coins
+                // The last two statuses are returned before the ledger checks the coins.
                 case HOP_TOO_LONG_AGO, LEDGER_FULL, REFUSED_ELSEWHERE -> NOT_KNOWN;
                 default -> NOT_PAID;
             };
@@ -194,9 +203,11 @@ public final class MacClient {
     }
 
     /**
-     * Sends payments again that have no answer, as they were signed: to be called when a program starts again. No coin can go to its
-     * receiver twice. Payments that were answered just before a crash are among them, since the program may not have noticed: it knows
-     * them by their coins and hops, which no two payments share.
+     * Sends all unanswered payments again, unchanged. Call it when a program restarts. No coin can reach its receiver
+     * twice.
+     *
+     * <p>The result includes payments that were answered just before a crash, because the program may have missed those
+     * answers. A payment is identified by its coins and hops, which no two payments share.
      */
     public CompletableFuture<Answer<List<Settled>>> settle() {
         return wallet.settle(client, Ledger.TAG, (payment, reply) -> {
@@ -210,7 +221,10 @@ public final class MacClient {
         return wallet.send(client, Ledger.TAG, spends.stream().map(Spend::coin).toList(), payment);
     }
 
-    /** Sends a command that uses coins up, and that nobody misses if its answer is lost: the coins are where the ledger says. */
+    /**
+     * Sends a command that uses coins, without recording it in the wallet. If its answer is lost, the ledger still
+     * shows where the coins are.
+     */
     private <R> CompletableFuture<Answer<R>> submit(List<Spend> spends, Command<R> command) {
         List<CoinId> coins = spends.stream().map(Spend::coin).toList();
         wallet.take(coins, command);
@@ -231,7 +245,13 @@ public final class MacClient {
         return submit(spends, Retire.of(spends));
     }
 
-    /** Puts coins into escrow until they are released, refunded or due; uses their handles up. */
+    /**
+     * Puts coins into escrow until they are released, refunded or due. It uses up their handles.
+     *
+     * @param deadlineMicros agreed time at which the coins return
+     * @throws IllegalArgumentException if the payee is this client
+     * @throws IllegalStateException if a handle is used up, or another payment uses a coin
+     */
     public CompletableFuture<Answer<EscrowId>> hold(List<MacCoin> coins, ClientId payee, long deadlineMicros) {
         checkArgument(!payee.equals(id()), "the payee is the payer: call setAside to set coins aside for a slip");
         List<Spend> spends = coins.stream().map(coin -> coin.take(payee)).toList();
@@ -239,9 +259,10 @@ public final class MacClient {
     }
 
     /**
-     * Sets coins aside for a payment slip, with which its receiver is paid before the deadline without the payer. Uses their handles up.
+     * Sets coins aside for a payment slip, which its receiver can redeem without the payer. It uses up their handles.
      *
-     * @param deadlineMicros agreed time at which the coins come back if no slip was brought, within two days
+     * @param deadlineMicros agreed time at which the coins return unless the slip was redeemed; at most two days ahead
+     * @throws IllegalStateException if a handle is used up, or another payment uses a coin
      */
     public CompletableFuture<Answer<BlankSlip>> setAside(List<MacCoin> coins, long deadlineMicros) {
         List<Spend> spends = coins.stream().map(coin -> coin.take(id())).toList();
@@ -251,24 +272,24 @@ public final class MacClient {
     }
 
     /**
-     * Brings a payment slip that names me. Check {@link Redeemed#isPaid}: a double spend is answered with evidence, not refused.
-     * Finding an old double spend may take one more read for each 128 hops since.
+     * Redeems a payment slip whose receiver is this client. Check {@link Redeemed#isPaid}: a double spend is answered
+     * with evidence, not refused. Finding an old double spend may take one more read for each 128 hops since.
      */
     public CompletableFuture<Answer<Redeemed>> redeem(PaymentSlip slip) {
         return new Redemption(client, slip).run();
     }
 
-    /** Lets an escrow of mine go to its payee. */
+    /** Pays an escrow that this client has opened to its payee. It is refused from the deadline on. */
     public CompletableFuture<Answer<Done>> release(EscrowId escrow) {
         return client.submit(new Money.Release(escrow));
     }
 
-    /** Sends an escrow for me back to its payer. */
+    /** Returns an escrow to its payer. Before the deadline, only the payee may do this. */
     public CompletableFuture<Answer<Done>> refund(EscrowId escrow) {
         return client.submit(new Money.Refund(escrow));
     }
 
-    /** Asks the reaper to harvest now, and answers with the number of coins. */
+    /** Runs the reaper now, and answers with the number of retired coins that it has reaped. */
     public CompletableFuture<Answer<Integer>> reap() {
         return client.submit(new Reap());
     }
@@ -279,16 +300,21 @@ public final class MacClient {
                 .thenApply(answer -> answer.map(balances -> balances.get(0).value()));
     }
 
+    /** The totals of minted, held, escrowed and retired value. */
     public CompletableFuture<Answer<Supply>> supply() {
         return client.submit(new TotalSupply());
     }
 
-    /** A coin's newest {@link Trail#HOPS_MAX} holders with their proofs; {@code fromHop} 0, or where a part before ended. */
+    /**
+     * A page of a coin's trail: at most {@link Trail#HOPS_MAX} holders with their proofs, newest first.
+     *
+     * @param fromHop 0 for the newest hop, or the {@link Trail#nextHop} of the previous page
+     */
     public CompletableFuture<Answer<Trail>> trail(CoinId coin, long fromHop) {
         return client.submit(new TrailOf(coin, fromHop));
     }
 
-    /** As {@link #trail}, to be shown to a verifier that trusts the root of the ledger's state and nobody's word. */
+    /** As {@link #trail}, for a verifier that trusts only the root of the ledger's state. */
     public CompletableFuture<Answer<TrailProof>> trailProof(CoinId coin, long fromHop) {
         return client.submit(new ProveTrail(coin, fromHop))
                 .thenApply(answer -> answer.map(bytes -> Encodings.trusted(TrailProof.decode(bytes))));
@@ -333,7 +359,7 @@ public final class MacClient {
         try {
             return TransferReply.parseFrom(reply.result());
         } catch (InvalidProtocolBufferException e) {
-            // f+1 replicas agreed on it: the client and the group are not of one version
+            // f+1 replicas agreed on these bytes, so client and group have different versions.
             throw new IllegalStateException(
                     "the ledger's reply cannot be decoded: use the group's version of the library", e);
         }

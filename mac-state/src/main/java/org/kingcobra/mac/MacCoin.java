@@ -8,8 +8,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.MacTransaction.Moves;
 
 /**
- * A coin in one's hand. Moving it uses the handle up, as with an object that was moved from: there is no copy, and to touch it
- * again throws. What the ledger knows is the truth; the handle only keeps an honest program from spending twice.
+ * A handle for a coin that this client holds. Spending the coin uses up the handle, and a second attempt throws an
+ * {@link IllegalStateException}. The ledger decides who holds a coin. The handle only keeps an honest program from
+ * spending it twice.
  */
 public final class MacCoin {
     private final MacClient owner;
@@ -29,6 +30,7 @@ public final class MacCoin {
         return id;
     }
 
+    /** The coin's value, in the ledger's unit. */
     public long denomination() {
         return denomination;
     }
@@ -38,22 +40,22 @@ public final class MacCoin {
         return hop;
     }
 
-    /** Gives the coin away and uses the handle up. */
+    /** Transfers the coin, and uses up the handle. */
     public CompletableFuture<Moves> move(ClientId receiver) {
         return owner.transaction().pay(this, receiver).submit();
     }
 
-    /** Sends the coin to oneself: what was signed at its hop before can no longer be executed. */
+    /** Transfers the coin to its own holder. That invalidates everything that was signed at its previous hop. */
     public CompletableFuture<Moves> renew() {
         return move(owner.id());
     }
 
-    /** Gives up the coin for good and uses the handle up. */
+    /** Retires the coin permanently, and uses up the handle. */
     public CompletableFuture<Answer<Done>> retire() {
         return owner.retire(this);
     }
 
-    /** Takes the coin out of the handle. */
+    /** Uses up the handle, and returns the spend. */
     Spend take(ClientId receiver) {
         if (!moved.compareAndSet(false, true)) {
             throw new IllegalStateException("the handle of " + id + " is used up: get a new one from MacClient.coins");
@@ -61,7 +63,7 @@ public final class MacCoin {
         return new Spend(id, hop, receiver);
     }
 
-    /** A handle for the same coin, when the ledger says that it did not move. */
+    /** A new handle for the same coin, after the ledger has reported that it did not move. */
     MacCoin freshHandle() {
         return new MacCoin(owner, id, denomination, hop);
     }

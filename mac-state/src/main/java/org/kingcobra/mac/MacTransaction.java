@@ -17,11 +17,12 @@ import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.JointTransaction.Payment;
 
 /**
- * One party's side of a transaction: what it gives, and what it expects in return. For one thread.
+ * One party's side of a transaction: what it gives, and what it expects in return. It is not thread-safe.
  *
- * <p>A party that only pays calls {@link #submit}. With goods or other signers, each party calls {@link #propose}.
- * The proposals are combined by {@link JointTransaction#and}, each party calls {@link #sign}, and one calls {@link MacClient#commit}.
- * Paying uses the coin's handle up. Nothing happens on the ledger before the transaction is submitted or committed.
+ * <p>A party that only pays calls {@link #submit}. With goods or other signers, each party calls {@link #propose}. The
+ * proposals are combined by {@link JointTransaction#and}, each party calls {@link #sign}, and one calls
+ * {@link MacClient#commit}. Paying uses the coin's handle up. Nothing happens on the ledger before the transaction is
+ * submitted or committed.
  */
 public final class MacTransaction {
     private final MacClient owner;
@@ -123,7 +124,7 @@ public final class MacTransaction {
     }
 
     /**
-     * All coins or none.
+     * Sends the payment, which moves all coins or none.
      *
      * @throws IllegalStateException if another payment uses one of the coins; the transaction stays open
      */
@@ -131,7 +132,7 @@ public final class MacTransaction {
         return submit(LedgerCommands.transfer(spends));
     }
 
-    /** As {@link #submit()}, each coin for itself: the fast way for many independent payments. */
+    /** As {@link #submit()}, but each coin moves independently. This is the fastest way to make many payments. */
     public CompletableFuture<Moves> submitEach() {
         return submit(LedgerCommands.transferBatch(spends));
     }
@@ -146,7 +147,11 @@ public final class MacTransaction {
         return reply.thenApply(this::movesOf);
     }
 
-    /** Gives the coins back; nothing was signed. */
+    /**
+     * Ends the transaction without signing anything, and returns new handles for its coins.
+     *
+     * @throws IllegalStateException if it was already signed, submitted or cancelled
+     */
     public List<MacCoin> cancel() {
         end();
         return coins.stream().map(MacCoin::freshHandle).toList();
@@ -173,10 +178,10 @@ public final class MacTransaction {
     }
 
     /**
-     * What came of moving coins.
+     * The result of a payment. It has a status for each coin, because some coins may move while others do not.
      *
-     * @param statuses one a coin, in the order in which they were paid
-     * @param inHand coins that did not move, or moved to oneself
+     * @param statuses one for each coin, in the order in which they were added
+     * @param inHand new handles for the coins that the payer still holds
      * @param againMicros agreed time from which coins that moved too often may move again; 0 if none did
      */
     public record Moves(List<LedgerStatus> statuses, List<MacCoin> inHand, long againMicros) {
@@ -185,6 +190,7 @@ public final class MacTransaction {
             inHand = List.copyOf(inHand);
         }
 
+        /** Whether every coin has moved. */
         public boolean allDone() {
             return statuses.stream().allMatch(LedgerStatus::isDone);
         }

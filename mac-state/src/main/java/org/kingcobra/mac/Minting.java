@@ -12,9 +12,9 @@ import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopKind;
 
-/** New coins, by the mint alone, with consecutive serial numbers: none is ever given twice. */
+/** Issues new coins for the mint. Serial numbers are consecutive and never reused. */
 final class Minting {
-    /** Coins that one command may issue: some 40 ms of work. */
+    /** The most coins that one command may issue, which is about 40 ms of work. */
     static final int COINS_MAX = 1 << 19;
 
     private final LedgerState state;
@@ -66,7 +66,7 @@ final class Minting {
     private LedgerStatus checkCapacity(Mint mint) {
         Supply supply = state.books.supply();
         long remaining = supply.cap() - (supply.minted() - supply.retired());
-        // divided, for a product could overflow
+        // This divides, because a product could overflow.
         if (mint.count() > remaining / mint.denomination()
                 || mint.count() > (Long.MAX_VALUE - supply.minted()) / mint.denomination()) {
             return LedgerStatus.SUPPLY_CAP_EXCEEDED;

@@ -15,9 +15,11 @@ import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
 
 /**
- * A payment that its payer signs and hands to the receiver by any way that they have, without the group. The receiver brings it to the
- * ledger before its deadline ({@link MacClient#redeem}) and has the coins. If the payer gave one of them to somebody else, the slip is
- * proof of a {@link DoubleSpend}, for two days at least. An honest payer gets slips from {@link MacClient#setAside}: no coin can then be promised twice.
+ * A signed payment that the payer hands to the receiver through any channel, without the group. The receiver gets the
+ * coins by calling {@link MacClient#redeem} before the deadline. If the payer gave one of them to somebody else, the
+ * slip proves a {@link DoubleSpend}, for at least two days.
+ *
+ * <p>An honest payer gets its slips from {@link MacClient#setAside}, so that no coin can be promised twice.
  */
 public final class PaymentSlip {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra payment slip 1");
@@ -34,14 +36,16 @@ public final class PaymentSlip {
                 && slip.getHopsCount() == slip.getCoinsCount();
         checkArgument(hasColumns, "expected 1 to %s coins, each with its hop", Escrows.COINS_MAX);
         payer();
-        spends(); // both throw for what is no participant and no coin
+        spends(); // Both throw for an invalid key or coin.
     }
 
     /**
-     * Signs a slip, without checking for earlier ones: {@link BlankSlip} does so once.
+     * Signs a slip without checking for earlier slips on the same coins. Prefer {@link BlankSlip#payTo}, which signs
+     * only once.
      *
-     * @param escrow the number of the escrow in which the payer set the coins aside; 0 if they did not
-     * @param spends to one receiver
+     * @param escrow the number of the escrow in which the payer set the coins aside, or 0 if there is none
+     * @param spends 1 to 4,096, all to one receiver
+     * @throws IllegalArgumentException if the receivers differ, or there are too many coins
      */
     public static PaymentSlip sign(Digest group, Identity payer, long escrow, List<Spend> spends, long deadlineMicros) {
         ClientId receiver = spends.get(0).receiver();
@@ -78,13 +82,14 @@ public final class PaymentSlip {
         return new ClientId(slip.getReceiver());
     }
 
+    /** The coins of the slip, each at the hop that the payer has signed. */
     public List<Spend> spends() {
         return IntStream.range(0, slip.getCoinsCount())
                 .mapToObj(i -> new Spend(new CoinId(slip.getCoins(i)), slip.getHops(i), receiver()))
                 .toList();
     }
 
-    /** Agreed time from which on the slip is worth nothing. */
+    /** The agreed time at which the slip expires, in microseconds. */
     public long deadlineMicros() {
         return slip.getDeadlineMicros();
     }
@@ -99,12 +104,12 @@ public final class PaymentSlip {
                 && signatures.verify(payer(), digest(signed.getSlip()), signed.getSignature());
     }
 
-    /** To be handed over. */
+    /** The bytes to hand to the receiver. */
     public ByteString encode() {
         return signed.toByteString();
     }
 
-    /** Total: the slip that the bytes are, or why they are none. Says nothing of its signature. */
+    /** Decodes a slip without verifying its signature. Invalid bytes give a reason, not an exception. */
     public static Decoded<PaymentSlip> decode(ByteString bytes) {
         try {
             return Decoded.valid(new PaymentSlip(SignedSlip.parseFrom(bytes)));

@@ -12,26 +12,28 @@ import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.LedgerCommands.Mint;
 
 /**
- * An optional mint policy: each new coin needs a nonce whose SHA-256 digest begins with so many hexadecimal digits {@code f}.
- * It only limits the rate of minting. The mint's key still authorises every coin.
+ * An optional mint policy: each new coin needs a nonce whose SHA-256 digest begins with a given number of hexadecimal
+ * digits {@code f}. It only limits the rate of minting. The mint's key still authorises every coin.
  *
- * <p>The design notes draw random UUIDs until one begins with {@code ff}, which nobody can verify. Here the digest covers group,
- * serial number and denomination, as in Hashcash (Back, 2002). The attempts are still geometric, with a mean of 16^digits.
+ * <p>The design notes draw random UUIDs until one begins with {@code ff}, which nobody can verify. Here the digest
+ * covers group, serial number and denomination, as in Hashcash (Back, 2002). The attempts are still geometric, with a
+ * mean of 16^digits.
  *
  * @param digits 0 to {@value #DIGITS_MAX}; the notes use 2
  */
 public record ProofOfWork(int digits) {
     public static final int DIGITS_MAX = 12;
 
-    /** Coins that one command can issue with their proofs. */
+    /** The most coins that one command can issue with proofs. */
     public static final int COINS_MAX = 16_384;
 
+    /** Demands no work. */
     public static final ProofOfWork NONE = new ProofOfWork(0);
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra proof of work 1");
     private static final int DIGIT_BITS = 4;
 
-    /** To verify one nonce. */
+    /** The cost of verifying one nonce. */
     private static final int NONCE_STEPS = 64;
 
     public ProofOfWork {

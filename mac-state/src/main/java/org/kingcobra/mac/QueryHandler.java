@@ -28,31 +28,34 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.ledger.Hop;
 
-/** Answers the questions about coins, balances and trails. */
+/** Answers the queries about coins, balances and trails. */
 final class QueryHandler {
-    /** Coins that one question about holdings passes at most: some 6 ms. */
+    /** The most coins that one query for holdings scans, which takes about 6 ms. */
     static final int PASSED_MAX = 1 << 22;
 
-    /** To find a participant by their key. */
+    /** The cost of finding a participant by its key. */
     private static final int PARTICIPANT_STEPS = 96;
-    /** To look a coin and its holder up. */
+    /** The cost of looking up a coin and its holder. */
     private static final int COIN_STEPS = 48;
-    /** To look up a coin whose holder is known. */
+    /** The cost of looking up a coin whose holder is known. */
     private static final int HELD_COIN_STEPS = 8;
-    /** Coins that a payment passes in one step. It cannot go on in another command, so it is charged at the best speed. */
+    /**
+     * The coins that a payment scans per step. A payment cannot continue in another command, so it is charged at the
+     * best speed.
+     */
     static final int PASSED_PER_STEP = 32;
-    /** Coins that a query passes in one step. */
+    /** The coins that a query scans per step. */
     private static final int QUERIED_PER_STEP = 10;
-    /** To digest the smallest state and answer with the roots of its collections. */
+    /** The cost of hashing the smallest state and returning the roots of its collections. */
     private static final int OPENING_STEPS = 16_384;
-    /** To digest an open escrow's place in the state; a coin's and a participant's take one step. */
+    /** The cost of hashing one open escrow. A coin or a participant costs one step. */
     private static final int ESCROW_STEPS = 6;
-    /** A hop and its receiver with their proofs. */
+    /** The cost of proving one hop and its receiver. */
     private static final int PROVED_HOP_STEPS = 1_024;
 
-    /** To read one hop from the archive, and to find its receiver's key. */
+    /** The cost of reading one hop from the archive, and of finding its receiver's key. */
     private static final int HOP_STEPS = 96;
-    /** To read the archive's blocks at both ends of a page. */
+    /** The cost of reading the archive's blocks at both ends of a page. */
     private static final int PAGE_STEPS = 1_024;
 
     private final LedgerState state;
@@ -93,7 +96,9 @@ final class QueryHandler {
         return state.coins.isEscrowed(coin) ? CoinCondition.IN_ESCROW : CoinCondition.FREE;
     }
 
-    /** Passes all coins from a serial number upwards, so many at a time: no index has to be kept while coins move. */
+    /**
+     * Scans a bounded range of coins from a serial number upwards. So transfers need not maintain an index by holder.
+     */
     HoldingsPage holdings(HoldingsOf query) {
         int holder = state.participants.number(query.holder());
         List<HeldCoin> held = new ArrayList<>();
@@ -153,14 +158,14 @@ final class QueryHandler {
         state.work.spend((long) limit * PROVED_HOP_STEPS);
         Trail trail = trail(serial, query.fromHop(), limit)
                 .orElseThrow(() -> new RefusedException(LedgerStatus.COIN_UNKNOWN));
-        // at most 128 hops, so they may be counted afterwards; a proof reads the block and its path
+        // A trail has at most 128 hops, so they can be charged afterwards. A proof reads the block and its path.
         trail.steps()
                 .forEach(step ->
                         state.work.spend(2L * state.hops.archiveSteps(step.hop().index() + 1)));
         return trail;
     }
 
-    /** The newest hops, as far as each is the coin's and at the position that leads on from the one before. */
+    /** Follows the newest hops, and stops at one with another coin or an unexpected position. */
     HopPath path(long serial) {
         if (!state.exists(serial)) {
             return new HopPath(0, List.of());
@@ -181,7 +186,7 @@ final class QueryHandler {
         return new HopPath(claimed, holders);
     }
 
-    /** From a hop of the coin's, or from the newest if {@code fromHop} is 0. */
+    /** Reads a trail from one of the coin's hops, or from the newest if {@code fromHop} is 0. */
     Optional<Trail> trail(long serial, long fromHop, int limit) {
         if (!state.exists(serial)) {
             return Optional.empty();
@@ -194,7 +199,7 @@ final class QueryHandler {
         List<Trail.Step> steps = new ArrayList<>();
         while (hop != 0 && steps.size() < limit) {
             steps.add(new Trail.Step(state.hops.proof(hop), state.participants.proof(state.hops.receiver(hop))));
-            hop = state.hops.position(hop) == 0 ? 0 : state.hops.previous(hop); // a coin out of change begins there
+            hop = state.hops.position(hop) == 0 ? 0 : state.hops.previous(hop); // Change begins at position 0.
         }
         return Optional.of(new Trail(state.roots(), steps, hop));
     }

@@ -11,16 +11,16 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.LedgerCommands.CoinAt;
 import org.kingcobra.mac.LedgerCommands.Retire;
 
-/** Harvests coins whose reference count is 0, in the order in which they were retired, a bounded number at a time. */
+/** Retires coins, and later reaps them in the same order, a bounded number at a time. */
 final class Reaper {
-    /** Coins harvested in one go. */
+    /** The most coins that one run reaps. */
     static final int COINS_PER_RUN_MAX = 10_000;
-    /** Agreed time between two runs that nobody asks for. */
+    /** The agreed time between two automatic runs. */
     static final long INTERVAL_MICROS = 10_000_000;
 
     private final LedgerState state;
     private final TransferRule rule;
-    /** Every serial number ever retired: 4 bytes each, for ever. */
+    /** The serial numbers of all retired coins. Each takes 4 bytes permanently. */
     private final IntColumn retired;
 
     private final ReplicatedCell<Long> reaped;
@@ -34,18 +34,18 @@ final class Reaper {
         nextRunMicros = space.cell("reaper.next", Codec.LONG, 0L);
     }
 
-    /** The coin's reference count goes from 1 to 0. */
+    /** Takes a coin from its holder, and queues it for reaping. */
     void retire(int coin) {
         state.coins.retire(coin);
         retired.add(coin);
     }
 
-    /** A holder gives coins up for good, all or none. */
+    /** Handles a holder's command to retire coins, all or none. */
     Done retire(Retire retire, Invocation call) {
         int signer = state.participants.number(call.client());
         long value = 0;
         for (CoinAt coin : retire.coins()) {
-            // to the signer: giving a coin up is no spend to anybody
+            // Retiring has no receiver, so the check uses the signer.
             LedgerStatus status = rule.check(signer, coin.serial(), coin.hop(), signer);
             boolean mayNotMove = status == LedgerStatus.COIN_WORN_OUT || status == LedgerStatus.COIN_MOVED_TOO_OFTEN;
             if (!status.isDone() && !mayNotMove) {
@@ -59,7 +59,7 @@ final class Reaper {
         return Done.DONE;
     }
 
-    /** Returns how many coins were harvested. */
+    /** Returns how many coins were reaped. */
     int reap() {
         int first = Math.toIntExact(reaped.get());
         int end = Math.min(retired.size(), first + COINS_PER_RUN_MAX);

@@ -17,16 +17,17 @@ import org.kingcobra.mac.LedgerQueries.ReceiptPage;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 
 /**
- * The goods receipts of a ledger. A receipt is property, so none is ever evicted. There are as many places as for escrows.
- * Once half are taken, a new receipt locks a deposit of its issuer, so that free keys cannot fill the other half.
+ * The goods receipts of a ledger. A receipt is property, so none is ever evicted. The table has the same capacity as
+ * that of the escrows. Once it is half full, a new receipt locks a deposit of its issuer, so keys without money cannot
+ * fill the other half.
  */
 final class ReceiptBook {
     static final int PAGE_RECEIPTS_MAX = 256;
 
-    /** Receipts and coins of their deposits that one advance of time frees, but for the last deposit. */
+    /** One advance of time frees no further receipt after this many receipts and deposit coins. */
     private static final int FREED_PER_TICK_MAX = 512;
 
-    /** To look a receipt up and encode it. */
+    /** The cost of looking up and encoding a receipt. */
     private static final int RECEIPT_STEPS = 128;
 
     /** A returned receipt stays until the deadline of the transaction that issued it, which could otherwise be replayed. */

@@ -12,8 +12,8 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.ledger.Hop;
 
 /**
- * The receiver's side of redeeming a slip. A cheat can bury a double spend under more archived hops than one command may
- * read. The receiver then follows the trails page by page, and names the hop to the ledger.
+ * The receiver's side of redeeming a slip. A dishonest payer can bury a double spend under more archived hops than one
+ * command may read. The receiver then follows the trails page by page, and sends the number of that hop to the ledger.
  */
 final class Redemption {
     private final Client client;

@@ -19,18 +19,19 @@ import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
- * Takes payment slips from the receivers whom they name. A slip is a transfer that its payer signed and its receiver sends: coins that
- * were set aside for it are free again, then all of them move or none. A slip that cannot be honoured because the payer gave a coin to
- * somebody else convicts them; nothing else does. An honest payer is safe: while one of their slips is valid, its coins leave them by this
- * slip alone.
+ * Redeems payment slips. A slip is a transfer that its payer signs and its receiver sends. The ledger frees the coins
+ * that were set aside for it, and then moves all of them or none.
+ *
+ * <p>The payer is accused only if it gave a promised coin to somebody else. An honest payer is safe, because only the
+ * slip can move its coins while the slip is valid.
  */
 final class SlipCommands {
-    /** To check a signature. */
+    /** The cost of verifying a signature. */
     private static final int SIGNATURE_STEPS = 8_192;
-    /** To prove four records and to bring the roots up to date. */
+    /** The cost of proving four records and updating the roots. */
     private static final int EVIDENCE_STEPS = 8_192;
 
-    /** To read two archived hops, and to compare one with all coins of a slip. */
+    /** The cost of reading two archived hops, and comparing one with all coins of a slip. */
     private static final int TRACED_STEPS = 8_192;
 
     private final LedgerState state;
@@ -122,7 +123,7 @@ final class SlipCommands {
                 .anyMatch(spend -> spend.coin().serial() == hop.serial() && spend.hop() == hop.position() - 1);
     }
 
-    /** Tests whether the payer made a hop by their own will, to anybody but the slip's receiver. */
+    /** Tests whether the payer itself signed a hop to anybody but the slip's receiver. */
     private LongPredicate givenAway(PaymentSlip slip) {
         int payer = state.participants.number(slip.payer());
         int receiver = state.participants.number(slip.receiver());

@@ -5,7 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * This coin, at this hop, to this receiver: what its holder signs. Only a {@link PaymentSlip} makes it a promise.
+ * The transfer of one coin at one hop to one receiver, as its holder signs it. It is a binding promise only in a
+ * {@link PaymentSlip}.
  *
  * @param hop how often the coin has moved so far
  */

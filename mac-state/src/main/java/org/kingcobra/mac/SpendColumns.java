@@ -16,11 +16,11 @@ import org.kingcobra.mac.Framed.MalformedCommandException;
 import org.kingcobra.mac.wire.Transfer;
 
 /**
- * The columns of a transfer, read from the wire without an object per coin. The arrays are used again for the next command
- * and are longer than the columns.
+ * The columns of a transfer, decoded without an object per coin. The arrays are reused for the next command, and may be
+ * longer than the columns.
  */
 final class SpendColumns {
-    /** Coins that one command may name. */
+    /** The most coins in one command. */
     static final int COINS_MAX = 65_536;
 
     private static final int COINS = tag(Transfer.COINS_FIELD_NUMBER);
@@ -33,7 +33,7 @@ final class SpendColumns {
     private final Column receivers = new Column("receivers");
     private final List<ClientId> table = new ArrayList<>();
 
-    /** The command at hand. Columns are decoded from here, a word at a time. */
+    /** The bytes of the current command. Columns are decoded from here, a word at a time. */
     private byte[] bytes = {};
 
     static int tag(int field) {
@@ -63,7 +63,7 @@ final class SpendColumns {
     /**
      * Reads the columns of a command.
      *
-     * @throws InvalidProtocolBufferException if the bytes are no such columns
+     * @throws InvalidProtocolBufferException if the columns are malformed
      */
     void read(ByteString message) throws InvalidProtocolBufferException {
         clear();
@@ -133,7 +133,7 @@ final class SpendColumns {
             this.name = name;
         }
 
-        /** Numbers of 32 bits that are not negative. */
+        /** Reads non-negative 32-bit numbers. */
         void readSmall(CodedInputStream in, byte[] bytes) throws IOException {
             if ((int) read(in, bytes) < 0) {
                 throw new MalformedCommandException(name + " below 2^31");
@@ -172,7 +172,7 @@ final class SpendColumns {
             return at;
         }
 
-        /** The varint in the lowest so many bits. */
+        /** Decodes the varint in the lowest {@code bits} bits of a word. */
         private static long shortNumber(long word, int bits) {
             long own = word & ((1L << bits) - 1);
             long halves = (own & 0x007F_007F) | ((own & 0x7F00_7F00) >>> 1);
@@ -182,7 +182,7 @@ final class SpendColumns {
         /**
          * Returns the OR of the numbers, which may omit those below 2^28.
          *
-         * @param bytes that the stream reads, from their start
+         * @param bytes the array that the stream reads, from index 0
          */
         long read(CodedInputStream in, byte[] bytes) throws IOException {
             int length = in.readRawVarint32();

@@ -8,14 +8,17 @@ import org.kingcobra.bft.state.SpaceRoots;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * Opens the root of the ledger's state for clients that ask in a command. That digests every page that changed since the last time: up
- * to 16 ms for a million coins. The client that asks pays for all pages, changed or not, so no client delays another. In a ledger too
- * large for that, it is done once a second for all clients together.
+ * Computes the roots of the ledger's collections for a client's command. That hashes every page that has changed since
+ * the last time, which takes up to 16 ms for a million coins. The client pays for all pages, changed or not, so no
+ * client delays another. A ledger that is too large for that price computes the roots at most once a second for all
+ * clients together.
  */
 final class StateRootProofs {
-    /** Agreed time between two openings that are not paid for in full. */
+    /** The agreed time between two computations that are not paid for in full. */
     static final long INTERVAL_MICROS = 1_000_000;
-    /** What an opening costs its client at most, in steps of work: with the longest trail, it fits a client's share of a batch. */
+    /**
+     * The most steps that a client pays. Together with the longest trail, this fits into a client's share of a batch.
+     */
     static final long STEPS_MAX = 3 << 19;
 
     private final StateSpace space;
@@ -27,10 +30,11 @@ final class StateRootProofs {
     }
 
     /**
-     * The roots as this command leaves them, if it changes nothing else.
+     * Returns the roots after this command, provided that it changes nothing else.
      *
-     * @param steps what it takes to digest the whole state, of which the client has paid {@link #STEPS_MAX} at most
-     * @return empty if that is not all of it, and the last time was less than {@link #INTERVAL_MICROS} ago
+     * @param steps the cost of hashing the whole state, of which the client has paid at most {@link #STEPS_MAX}
+     * @return empty if the client has paid only a part, and the last computation was less than {@link #INTERVAL_MICROS}
+     *     ago
      */
     Optional<SpaceRoots> open(long nowMicros, long steps) {
         if (steps <= STEPS_MAX) {
@@ -45,7 +49,7 @@ final class StateRootProofs {
         return Optional.of(space.roots());
     }
 
-    /** The roots as they are. */
+    /** The current roots. */
     SpaceRoots now() {
         return space.roots();
     }

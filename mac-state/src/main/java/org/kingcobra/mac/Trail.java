@@ -11,16 +11,16 @@ import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.mac.ledger.RecordProof;
 
 /**
- * A coin's holders, newest first: the money trail. Each step has its proof, so that none can be altered, and leads to the one
- * before, so that none can be left out (M-MAC-05). That the newest step is the newest of all is not proved, but answered by f+1
- * replicas. The trail of a coin that the ledger issued as change ends at a hop that names, as the hop before, the newest of the coin
- * that was broken: what follows is that coin's trail.
+ * A coin's holders, newest first. Each step has a Merkle proof, so none can be altered. Each links to the one before,
+ * so none can be omitted. The trail does not prove that its first step is the newest: f+1 replicas vouch for that.
+ *
+ * <p>The trail of a coin that was issued as change ends at a hop that links to the newest hop of the broken coin.
  *
  * @param steps {@code steps[0]} is the newest
- * @param nextHop number of the hop where the trail goes on; 0 if it goes back to the coin's origin
+ * @param nextHop the number of the hop at which the trail continues, or 0 if it reaches the coin's origin
  */
 public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
-    /** Steps in one answer. */
+    /** The most steps in one answer. */
     public static final int HOPS_MAX = 128;
 
     public Trail {
@@ -28,17 +28,18 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
     }
 
     /**
-     * One holder.
+     * One holder of the coin.
      *
-     * @param hop how the coin came to them
-     * @param receiver their participant record
+     * @param hop the hop by which the holder got the coin
+     * @param receiver the holder's participant record
      */
     public record Step(RecordProof hop, RecordProof receiver) {
         public Step {
-            Hop.of(hop); // These throw for bytes that are no hop or no participant.
+            Hop.of(hop); // Both throw for a malformed record.
             Participants.id(receiver);
         }
 
+        /** The decoded hop. Trust it only if the trail's proofs are valid. */
         public Hop facts() {
             return Hop.of(hop);
         }
@@ -48,6 +49,7 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
         }
     }
 
+    /** The holders, newest first. */
     public List<ClientId> holders() {
         return steps.stream().map(Step::holder).toList();
     }
@@ -57,7 +59,9 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
         return nextHop == 0;
     }
 
-    /** What is wrong with the trail of this coin, or an empty string if every step is proved and none is missing. */
+    /**
+     * Verifies the trail of a coin against trusted roots. Returns why it is invalid, or an empty string if it is valid.
+     */
     public String reasonAgainst(CoinId coin, LedgerRoots believed) {
         if (!roots.equals(believed)) {
             return "expected proofs for the roots in question";
@@ -92,12 +96,12 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
         return expected == next ? "" : "expected hop " + expected + " to follow, got " + next;
     }
 
-    /** To be verified elsewhere. */
+    /** The bytes to send to a verifier. */
     public ByteString encode() {
         return RecordCodec.of(Trail.class).encode(this);
     }
 
-    /** Total: the trail that the bytes are, or why they are none. */
+    /** Decodes a trail without verifying it. Invalid bytes give a reason, not an exception. */
     public static Decoded<Trail> decode(ByteString bytes) {
         return Encodings.decode(Trail.class, bytes);
     }

@@ -9,13 +9,16 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.SpaceRoots;
 
 /**
- * A coin's trail for a verifier that trusts the root of the ledger's state and nothing else: what replicas name for the ledger and a
- * checkpoint certifies. Checked offline by arithmetic alone (M-MAC-05).
+ * A coin's trail for a verifier that trusts only the root of the ledger's state. Replicas report that root, and a
+ * checkpoint certifies it. The proof can be verified offline.
  *
- * @param opening the roots of the ledger's collections, to which the trail leads and from which the state's root is recomputed
+ * @param opening the roots of the ledger's collections. The trail is verified against them, and the state root is
+ *     recomputed from them
  */
 public record TrailProof(Trail trail, SpaceRoots opening) {
-    /** What is wrong with the proof, or an empty string if this was the coin's trail in the state with this root. */
+    /**
+     * Returns why the proof is invalid, or an empty string if this was the coin's trail in the state with this root.
+     */
     public String reasonAgainst(CoinId coin, Digest stateRoot) {
         if (!opening.root().equals(stateRoot)) {
             return "expected collections of the state in question";
@@ -28,12 +31,12 @@ public record TrailProof(Trail trail, SpaceRoots opening) {
 
     private record EncodedProof(Trail trail, ByteString opening) {}
 
-    /** To be verified elsewhere. */
+    /** The bytes to send to a verifier. */
     public ByteString encode() {
         return RecordCodec.of(EncodedProof.class).encode(new EncodedProof(trail, SpaceRoots.CODEC.encode(opening)));
     }
 
-    /** Total: the proof that the bytes are, or why they are none. */
+    /** Decodes a proof without verifying it. Invalid bytes give a reason, not an exception. */
     public static Decoded<TrailProof> decode(ByteString bytes) {
         try {
             EncodedProof proof = RecordCodec.of(EncodedProof.class).decodeRequest(bytes, RecordCodec.NEWEST);

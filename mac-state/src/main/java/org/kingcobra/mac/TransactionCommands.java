@@ -30,23 +30,23 @@ import org.kingcobra.mac.ledger.HopKind;
  * transactions only improves answers: safety does not depend on it.
  */
 final class TransactionCommands {
-    /** To check a signature. */
+    /** The cost of verifying a signature. */
     private static final int SIGNATURE_STEPS = 8_192;
 
-    /** To begin decoding, or to fail at it. */
+    /** The fixed cost of decoding, also if it fails. */
     private static final int DECODE_STEPS = 1_024;
 
-    /** To decode a byte, encode and digest it again, and look up what it names. */
+    /** The cost per byte of decoding, encoding again, hashing, and looking up coins and receipts. */
     private static final int BYTE_STEPS = 4;
 
-    /** Hops that are read to tell the outcome of a transaction that may have been forgotten. */
+    /** The most hops that are read to find the outcome of a transaction that may have been forgotten. */
     private static final int HOPS_READ_MAX = 256;
 
     private final LedgerState state;
     private final TransferRule rule;
     private final ReceiptBook receipts;
 
-    /** The deadlines of the newest committed transactions, as many as there are places for escrows. */
+    /** The deadlines of the newest committed transactions, as many as the budget allows escrows. */
     private final ServiceMap<Digest, Long> recent;
 
     private final ServiceMap<Long, Digest> recentInOrder;

@@ -25,7 +25,11 @@ public final class TransferColumns {
     private final Varints hops;
     private final Varints receivers;
 
-    /** @param expectedTransfers how many there is room for at first */
+    /**
+     * Creates an empty command.
+     *
+     * @param expectedTransfers the initial capacity
+     */
     public TransferColumns(int expectedTransfers) {
         checkArgument(expectedTransfers >= 0, "expected at least 0 transfers, got %s", expectedTransfers);
         coins = new Varints(Math.multiplyExact(Integer.BYTES, expectedTransfers));
@@ -74,7 +78,7 @@ public final class TransferColumns {
         return command(LedgerCommand.TRANSFER_FIELD_NUMBER);
     }
 
-    /** The payload for {@link Ledger#TAG} that executes each transfer for itself. */
+    /** The payload for {@link Ledger#TAG} that executes each transfer independently. */
     public ByteString each() {
         return command(LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER);
     }
@@ -128,7 +132,7 @@ public final class TransferColumns {
             }
         }
 
-        /** Without a branch on its length, which is random for coins. */
+        /** Writes a varint without a branch on its length, which is random for serial numbers. */
         private void addShort(int number) {
             int halves = (number & 0x3FFF) | (number >>> 14) << 16;
             int spread = (halves & 0x007F_007F) | (halves & 0x3F80_3F80) << 1;

@@ -4,19 +4,19 @@ import org.kingcobra.mac.internal.ledger.CoinRun;
 import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.ledger.Hop;
 
-/** Whether a participant may give a coin away, as they signed it: coin, hop and receiver. Changes nothing. */
+/** Checks whether a participant may spend a coin as signed: coin, hop and receiver. It changes no state. */
 class TransferRule {
-    /** Receiver of a transfer that names nobody. */
+    /** The receiver of a transfer with an invalid receiver number. */
     static final int NOBODY = -1;
-    /** Receiver that has no number yet. */
+    /** A receiver that has no number yet. */
     static final int NEWCOMER = 0;
-    /** Hops that a transfer's status looks back at most: before that, it is not known who got the coin. */
+    /** The most hops that a check looks back. For an older hop, the status does not say who got the coin. */
     static final int LOOKED_BACK_MAX = 1_024;
 
-    /** What it costs to follow a trail by one hop, which lies anywhere in memory. */
+    /** The cost of following a trail by one hop, with a likely cache miss. */
     private static final int HOP_STEPS = 4;
 
-    /** How a ledger makes its rule. */
+    /** Creates the rule of a ledger. */
     @FunctionalInterface
     interface Factory {
         TransferRule create(LedgerState state);
@@ -53,7 +53,7 @@ class TransferRule {
      * How many transfers at the start of a run {@link #check} would answer with DONE. Their coins exist and differ, and
      * their receivers have numbers.
      *
-     * @param from the run's place in the columns
+     * @param from the run's offset in the columns
      */
     int allowed(int signer, CoinRun run, int count, SpendColumns columns, int from) {
         int movable = state.mayMove(run, count);
@@ -78,8 +78,8 @@ class TransferRule {
     }
 
     /**
-     * A spend of a hop gone by harms nobody, and has innocent causes: two devices of one owner, a repetition after an answer
-     * that was lost. It is told what it needs to know, and that is all.
+     * Finds the status of a spend at a past hop, without accusing anybody. Such a spend is harmless and has innocent
+     * causes: two devices of one owner, or a retry after a lost answer.
      */
     private LedgerStatus checkPastHop(int signer, int coin, int hop, int receiver) {
         if (state.position(coin) - hop > LOOKED_BACK_MAX) {
@@ -96,7 +96,7 @@ class TransferRule {
                 : LedgerStatus.HOP_GONE_BY;
     }
 
-    /** Number of the hop by which a coin left its holder at a hop gone by. */
+    /** The number of the hop by which a coin left the holder of a past hop. */
     long hopAfter(int coin, int hop) {
         long newest = state.coins.newest(coin);
         int steps = state.position(coin) - hop - 1;

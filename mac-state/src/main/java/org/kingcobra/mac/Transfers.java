@@ -14,15 +14,15 @@ import org.kingcobra.mac.internal.ledger.Participants;
 import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.mac.wire.TransferReply;
 
-/** Coins change hands: all that a command names or none, or each for itself. */
+/** Executes the transfers of one command, either all or none, or each independently. */
 final class Transfers {
-    /** Receivers whose credits are added up before their balances are touched. */
+    /** The slots of the cache that adds up each receiver's credits before its balance is written. */
     private static final int CREDITS = 256;
 
     private final LedgerState state;
     private final TransferRule rule;
 
-    // of the command at hand
+    // The state of the current command.
     private final SpendColumns columns;
     private final Receivers receivers;
     private final List<LedgerStatus> statuses = new ArrayList<>();
@@ -39,7 +39,7 @@ final class Transfers {
         receivers = new Receivers(state.participants, columns);
     }
 
-    /** The first transfer that fails, in the order of the columns, decides. */
+    /** Executes all transfers or none. The first failure in the order of the columns gives the status. */
     Reply allOrNothing(Ordered command) {
         if (state.hops.remaining() < columns.count()) {
             return Reply.refused(LedgerStatus.LEDGER_FULL);
@@ -118,8 +118,8 @@ final class Transfers {
     }
 
     /**
-     * Transfers run by run, and returns the first transfer that needs a look of its own. The rest of its run gets one too,
-     * so no coin is read more than twice.
+     * Executes whole runs, and returns the first transfer that needs an individual check. The rest of that run is
+     * checked individually too, so no coin is read more than twice.
      */
     private int transferRuns(int signer, int from, Stamp stamp) {
         int next = from;
@@ -211,7 +211,10 @@ final class Transfers {
         }
     }
 
-    /** The receivers that a command names, by participant number or by place in its table, as participant numbers. */
+    /**
+     * Resolves the receivers of a command to participant numbers. A command gives either numbers or indexes into its
+     * table of keys.
+     */
     private static final class Receivers {
         private final Participants participants;
         private final SpendColumns columns;
@@ -242,7 +245,7 @@ final class Transfers {
             return receiver < columns.table().size() ? numberInTable(receiver) : TransferRule.NOBODY;
         }
 
-        /** A newcomer may stand in the table twice, and have their number since the first time. */
+        /** A newcomer may be in the table twice, and may have got its number through the other entry. */
         private int numberInTable(int at) {
             if (numbers[at] == TransferRule.NEWCOMER) {
                 numbers[at] = participants.number(columns.table().get(at));

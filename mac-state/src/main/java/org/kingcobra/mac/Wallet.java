@@ -27,29 +27,33 @@ import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.mac.wire.WalletEntry;
 
 /**
- * The payments and orders of a client that have no answer yet. Everything that pays through one {@link Client} shares its wallet, so no coin is
- * used for two payments at a time. With a {@link ClientMemory} each is written down before it is sent. A program that starts again then
- * finishes it ({@link MacClient#settle}) instead of paying twice. Several devices of one owner each have a wallet of their own. If two pay
- * with one coin, the ledger refuses the second, and that is all. Safe to use from any thread.
+ * A client's payments and orders that have no answer yet. All payments through one {@link Client} share its wallet, so
+ * no coin is used for two payments at a time. It is thread-safe.
+ *
+ * <p>With a {@link ClientMemory}, each command is recorded before it is sent. A restarted program then finishes it with
+ * {@link MacClient#settle} instead of paying twice.
+ *
+ * <p>Each device of one owner has its own wallet. If two devices pay with the same coin, the ledger refuses the second
+ * payment and accuses nobody.
  */
 public final class Wallet {
-    /** Bytes of answered commands that the memory may hold. */
+    /** The memory is compacted once it holds more than this many bytes of answered commands. */
     private static final int ANSWERED_BYTES_MAX = 1 << 20;
-    /** What an entry takes beside its command and its coins, rounded up. */
+    /** The overhead of an entry beside its command and its coins, rounded up. */
     private static final int ENTRY_BYTES = 96;
 
     private static final ConcurrentMap<Client, Wallet> WALLETS =
             new MapMaker().weakKeys().makeMap();
 
     private final ClientMemory memory;
-    /** Whose entries these are, and in which group. */
+    /** The group's id and the client's key. */
     private final ByteString owner;
     /** Commands without an answer, by number. */
     private final TreeMap<Long, WalletEntry> sent = new TreeMap<>();
-    /** By coin: the command that it is used for. */
+    /** The command that uses each coin. */
     private final TreeMap<CoinId, Object> inUse = new TreeMap<>();
 
-    /** Commands that have their answer, of which the memory does not know yet. */
+    /** Answered commands that the memory still lists as unanswered. */
     private final List<Long> answered = new ArrayList<>();
 
     private long lastNumber;
@@ -88,17 +92,19 @@ public final class Wallet {
         return entry.getCoinsList().stream().map(CoinId::new).toList();
     }
 
-    /** The client's wallet. One that is not {@link #open opened} forgets with its program. */
+    /**
+     * Returns the client's wallet. Unless {@link #open} was called first, its contents are lost when the program ends.
+     */
     public static Wallet of(Client client) {
         return WALLETS.computeIfAbsent(client, opener -> new Wallet(client, ClientMemory.NONE));
     }
 
     /**
-     * Opens the client's wallet with what it remembers. Reads, and may block. A memory belongs to one client in one group. In another
-     * group the same coins and hops are other money, so an old payment would be made again there.
+     * Opens the client's wallet from its memory, and may block while it reads. A memory belongs to one client in one
+     * group. In another group the same coins and hops are other money, so an old payment would be made again there.
      *
-     * @throws IllegalStateException if the memory belongs to another client or group; nothing is sent, and the memory stays as it is. Or
-     *     if the client has a wallet already: open it before anything else pays
+     * @throws IllegalStateException if the client already has a wallet, or the memory belongs to another client or
+     *     group. Nothing is sent, and the memory is unchanged
      */
     public static Wallet open(Client client, ClientMemory memory) {
         Wallet wallet = new Wallet(client, memory);
@@ -109,13 +115,16 @@ public final class Wallet {
     }
 
     /**
-     * Writes a command down that uses coins, and sends it. While its outcome is open, it stays written down, and its coins stay in use. A
-     * command of another service than the ledger is sent again if it is written down already: such a service knows its orders by name.
+     * Records a command that uses coins, and sends it. Until its outcome is known, it stays recorded and its coins stay
+     * in use.
      *
-     * @param client whose wallet this is
+     * <p>If an equal command for a service other than the ledger is already recorded, that one is sent again. Such a
+     * service must recognise repeated orders.
+     *
+     * @param client the owner of this wallet
      * @throws IllegalStateException if another command uses one of the coins
-     * @throws ClientException if nothing was sent and nothing will be: the coins are free
-     * @throws IllegalArgumentException likewise, if the command is too large for the group
+     * @throws ClientException if nothing was sent and nothing will be; the coins are free again
+     * @throws IllegalArgumentException if the command is too large for the group; the coins are free again
      */
     public CompletableFuture<Reply> send(Client client, int service, Collection<CoinId> coins, ByteString command) {
         Optional<Long> before = service == Ledger.TAG ? Optional.empty() : find(service, command);
@@ -132,10 +141,10 @@ public final class Wallet {
     }
 
     /**
-     * Sends all commands to a service again that have no answer, as they were sent before.
+     * Sends all unanswered commands for a service again, unchanged.
      *
-     * @param client whose wallet this is
-     * @param outcome of a command and its reply
+     * @param client the owner of this wallet
+     * @param outcome maps a command and its reply to an element of the result
      */
     public <T> CompletableFuture<List<T>> settle(Client client, int service, BiFunction<ByteString, Reply, T> outcome) {
         List<CompletableFuture<T>> settling = new ArrayList<>();
@@ -176,7 +185,7 @@ public final class Wallet {
         });
     }
 
-    /** Takes coins for a command, so that no other uses them before {@link #release}. */
+    /** Reserves coins for a command, so that no other command uses them before {@link #release}. */
     synchronized void take(Collection<CoinId> coins, Object command) {
         for (CoinId coin : coins) {
             checkState(
@@ -196,8 +205,8 @@ public final class Wallet {
     }
 
     /**
-     * Writes a command down that is about to be sent; returns its number. That earlier ones were answered is written with it: a program
-     * that crashes hears of the last ones again, for it may not have heard before.
+     * Records a command that is about to be sent, and returns its number. The same entry records which earlier commands
+     * were answered. So a program that crashes gets the last answers again, in case it had missed them.
      */
     synchronized long sign(int service, Collection<CoinId> coins, ByteString command) {
         long number = lastNumber + 1;
@@ -223,7 +232,7 @@ public final class Wallet {
         return number;
     }
 
-    /** Nothing was sent, and the caller hears so: written down at once, for another payment may never come. */
+    /** Withdraws a command that was not sent. This is recorded at once, because another payment may never follow. */
     private synchronized void takeBack(long number, RuntimeException reason) {
         answered.add(number);
         try {
@@ -255,7 +264,7 @@ public final class Wallet {
     }
 
     synchronized void answered(long number) {
-        if (sent.containsKey(number)) { // else it had two answers
+        if (sent.containsKey(number)) { // Otherwise this is its second answer.
             answered.add(number);
             forget(number);
         }

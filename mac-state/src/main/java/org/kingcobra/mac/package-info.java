@@ -1,7 +1,8 @@
 /**
- * Message as currency: coins that exist exactly once, the mint that issues them, their trail, escrow and the reaper, as a replicated
- * service; and the handles by which a client holds them. Imports {@code org.kingcobra.bft} and {@code org.kingcobra.mac.ledger}.
- * Open {@link org.kingcobra.mac.Ledger} first, as a user {@link org.kingcobra.mac.MacClient}.
+ * Message as currency (MAC): a replicated ledger of unique coins, with a mint, trails, escrows and payment slips.
+ *
+ * <p>Clients start with {@link org.kingcobra.mac.MacClient}, and services with {@link org.kingcobra.mac.Money}.
+ * {@link org.kingcobra.mac.Ledger} is the service itself.
  */
 @NullMarked
 @Namespace("mac")

@@ -35,7 +35,7 @@ class ArchivedLedgerIT {
     @TempDir
     Path folder;
 
-    /** Room for large envelopes makes checkpoints frequent. */
+    /** The allowance for large envelopes makes checkpoints frequent. */
     private ReplicaGroup start() {
         GroupOptions options =
                 GroupOptions.in(folder).withSettings(new GroupOptions.EngineSettings(30_000, 400, 64 << 20));

@@ -26,7 +26,7 @@ import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.MacTransaction.Moves;
 
-/** What one holder can ask of all replicas: so much lasting memory for each of her coins, and so much work in each batch. */
+/** The limits on one holder: lasting memory for each coin, and work in each batch. */
 class BudgetTest {
     private static final int MOVES = Cast.CONFIGURATION.budget().coinMoves();
     private static final long PERIOD_MICROS = Cast.CONFIGURATION.budget().periodMicros();
@@ -35,7 +35,7 @@ class BudgetTest {
 
     /** A coin to oneself, as often as a command can name it: 36 such envelopes used to leave a gigabyte in every replica. */
     @Test
-    void aCoinLeavesSoManyHopsInAPeriodHoweverOftenItIsSent() {
+    void aCoinLeavesABoundedNumberOfHopsInAPeriod() {
         List<Spend> roundAbout =
                 IntStream.range(0, 10_000).mapToObj(hop -> spend(1, hop, ALICE)).toList();
         for (int envelope = 0; envelope < 3; envelope++) {
@@ -70,7 +70,7 @@ class BudgetTest {
 
     /** To and fro between two keys of one owner is the same coin. */
     @Test
-    void toAndFroBetweenTwoKeysIsNoWayRound() {
+    void movingBetweenTwoKeysDoesNotEvadeTheBudget() {
         for (int hop = 0; hop < MOVES; hop++) {
             Identity from = hop % 2 == 0 ? ALICE : BOB;
             Identity to = hop % 2 == 0 ? BOB : ALICE;
@@ -81,7 +81,7 @@ class BudgetTest {
         cast.refused(LedgerStatus.COIN_MOVED_TOO_OFTEN, ALICE, LedgerCommands.transfer(List.of(spend(1, MOVES, BOB))));
     }
 
-    /** Each new participant stays for ever: a coin that is sent on to ever new keys gets less far. */
+    /** Each new participant stays permanently: a coin that is sent on to ever new keys gets less far. */
     @Test
     void aCoinIntroducesFewNewcomersInAPeriod() {
         Identity holder = ALICE;
@@ -97,9 +97,9 @@ class BudgetTest {
         assertEquals(MOVES / LedgerState.NEWCOMER_MOVES, hop);
     }
 
-    /** What comes back leaves nothing: a payee has no number before she has a coin. */
+    /** A refund leaves no state behind, because a payee gets its number only with its first coin. */
     @Test
-    void escrowsForEverNewPayeesLeaveNothing() {
+    void refundedEscrowsForNewPayeesLeaveNoState() {
         long before = ledgerBytes();
         for (int i = 0; i < 100; i++) {
             Identity payee = ServiceHarness.identity("payee " + i);
@@ -118,9 +118,12 @@ class BudgetTest {
                 .sum();
     }
 
-    /** Questions about her own coins in one envelope with commands that are undone: they used to keep every replica busy for 23 s. */
+    /**
+     * Queries for a client's own coins in one envelope with commands that are undone: they used to keep every replica
+     * busy for 23 s.
+     */
     @Test
-    void questionsWaitWhenTheirClientHasHadHerShareOfTheBatch() {
+    void queriesWaitWhenTheirClientHasUsedItsShareOfTheBatch() {
         Cast large = million();
         ByteString question = NamedRequest.payloadOf(new HoldingsOf(ALICE.id(), 1));
         ByteString fails = NamedRequest.payloadOf(Retire.of(List.of(spend(1, 0, BOB), spend(1, 0, BOB))));
@@ -157,7 +160,7 @@ class BudgetTest {
     }
 
     @Test
-    void trailsAreProvedSoOftenInOneBatch() {
+    void aBatchProvesABoundedNumberOfTrails() {
         for (int hop = 0; hop < Trail.HOPS_MAX; hop++) {
             cast.harness.execute(ALICE, Ledger.TAG, LedgerCommands.transfer(List.of(spend(1, hop, ALICE))));
         }

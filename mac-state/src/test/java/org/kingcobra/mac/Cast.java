@@ -16,7 +16,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 
-/** A ledger with a mint and a few people, for tests to tell stories with. */
+/** A ledger with a mint and a few clients. */
 final class Cast {
     static final Identity MINT = ServiceHarness.identity("mint");
     static final Identity ALICE = ServiceHarness.identity("alice");
@@ -48,52 +48,52 @@ final class Cast {
         return harness.service(Ledger.class);
     }
 
-    Reply does(Identity who, ByteString command) {
-        return does(who, command, Ledger.TAG);
+    Reply does(Identity sender, ByteString command) {
+        return does(sender, command, Ledger.TAG);
     }
 
-    Reply does(Identity who, ByteString command, int service) {
-        Reply reply = harness.execute(who, service, command);
+    Reply does(Identity sender, ByteString command, int service) {
+        Reply reply = harness.execute(sender, service, command);
         assertEquals(List.of(), ledger().audit());
         return reply;
     }
 
-    Reply does(Identity who, Request<?> request) {
-        return does(who, NamedRequest.payloadOf(request), NamedRequest.TAG);
+    Reply does(Identity sender, Request<?> request) {
+        return does(sender, NamedRequest.payloadOf(request), NamedRequest.TAG);
     }
 
-    Reply done(Identity who, Request<?> request) {
-        Reply reply = does(who, request).orThrow();
+    Reply done(Identity sender, Request<?> request) {
+        Reply reply = does(sender, request).orThrow();
         assertTrue(!(request instanceof Redeem) || Evidence.redeemed(reply).isPaid());
         return reply;
     }
 
-    <R> R answer(Identity who, Request<R> request) {
-        return NamedRequest.answer(request, does(who, request)).orThrow();
+    <R> R answer(Identity sender, Request<R> request) {
+        return NamedRequest.answer(request, does(sender, request)).orThrow();
     }
 
-    void refused(LedgerStatus status, Identity who, Request<?> request) {
-        refused(status, who, RequestedOperation.of(request));
+    void refused(LedgerStatus status, Identity sender, Request<?> request) {
+        refused(status, sender, RequestedOperation.of(request));
     }
 
-    Reply transfers(Identity who, Spend... spends) {
-        return does(who, LedgerCommands.transfer(List.of(spends)));
+    Reply transfers(Identity sender, Spend... spends) {
+        return does(sender, LedgerCommands.transfer(List.of(spends)));
     }
 
-    Reply done(Identity who, ByteString command) {
-        Reply reply = does(who, command);
+    Reply done(Identity sender, ByteString command) {
+        Reply reply = does(sender, command);
         assertTrue(reply.isDone(), () -> reply.status() + " " + reply.text());
         return reply;
     }
 
-    /** Does it and asserts that it is refused so, without a trace. */
-    void refused(LedgerStatus status, Identity who, ByteString command) {
-        refused(status, who, new RequestedOperation(Ledger.TAG, command));
+    /** Executes a command, and asserts that it is refused with this status and changes no state. */
+    void refused(LedgerStatus status, Identity sender, ByteString command) {
+        refused(status, sender, new RequestedOperation(Ledger.TAG, command));
     }
 
-    private void refused(LedgerStatus status, Identity who, RequestedOperation operation) {
+    private void refused(LedgerStatus status, Identity sender, RequestedOperation operation) {
         var roots = harness.stateRoots().get(Ledger.NAME);
-        Reply reply = does(who, operation.payload(), operation.service());
+        Reply reply = does(sender, operation.payload(), operation.service());
         assertEquals(status, LedgerStatus.of(reply.status()), reply::text);
         assertEquals(false, reply.effective());
         assertEquals(roots, harness.stateRoots().get(Ledger.NAME));

@@ -56,7 +56,7 @@ final class CoinOperations {
         ledger = new PureLedger(CONFIGURATION, rules);
     }
 
-    /** From now on also asserts that what is refused leaves the root as it was. */
+    /** From now on also asserts that a refusal leaves the root unchanged. */
     CoinOperations watchingRefusals() {
         watchesRefusals = true;
         return this;
@@ -289,20 +289,20 @@ final class CoinOperations {
         }
     }
 
-    private Reply execute(ClientId who, ByteString transfer) {
-        return execute(who, new RequestedOperation(Ledger.TAG, transfer));
+    private Reply execute(ClientId sender, ByteString transfer) {
+        return execute(sender, new RequestedOperation(Ledger.TAG, transfer));
     }
 
-    private Reply execute(ClientId who, Request<?> request) {
-        return execute(who, RequestedOperation.of(request));
+    private Reply execute(ClientId sender, Request<?> request) {
+        return execute(sender, RequestedOperation.of(request));
     }
 
-    private Reply execute(ClientId who, RequestedOperation command) {
+    private Reply execute(ClientId sender, RequestedOperation command) {
         if (!watchesRefusals) {
-            return ledger.execute(who, command);
+            return ledger.execute(sender, command);
         }
         var root = ledger.root();
-        Reply reply = ledger.execute(who, command);
+        Reply reply = ledger.execute(sender, command);
         if (!reply.effective()) {
             assertEquals(root, ledger.root());
         }

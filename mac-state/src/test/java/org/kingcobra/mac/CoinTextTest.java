@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** MISSION 3.8: the notes' own coin, byte for byte. */
+/** The coin of the design notes, byte for byte. */
 class CoinTextTest {
     private static final String NOTES_COIN = "ff20a894-a2c4-4002-ac39-93d053ea3020:100";
 
@@ -30,7 +30,7 @@ class CoinTextTest {
     }
 
     @Test
-    void textThatIsNoCoinIsToldWhatWasExpected() {
+    void invalidTextGivesAReason() {
         for (String text : List.of(
                 "",
                 "dssdow9e9wiodowdoiw09iedcnkn:100",
@@ -46,7 +46,7 @@ class CoinTextTest {
     }
 
     @Test
-    void bytesThatAreNoCurrencyAreToldWhatWasExpected() {
+    void invalidBytesGiveAReason() {
         for (ByteString bytes :
                 List.of(ByteString.EMPTY, ByteString.copyFromUtf8("x"), ByteString.copyFrom(new byte[9]))) {
             assertEquals(true, CoinText.fromCurrency(bytes).toOptional().isEmpty());

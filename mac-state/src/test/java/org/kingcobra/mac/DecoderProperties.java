@@ -38,7 +38,7 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
-/** STYLE T4: decoding is total. Whatever the bytes, the ledger answers, and conserves value. */
+/** The ledger answers any bytes without throwing, and conserves value. */
 class DecoderProperties {
     /** The cap keeps a damaged count from minting a million coins. */
     private static final LedgerConfiguration SMALL =

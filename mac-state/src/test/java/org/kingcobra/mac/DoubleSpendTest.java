@@ -28,8 +28,8 @@ import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 
 /**
- * I11: who promises a coin by a slip and gives it to somebody else is convicted by the receiver of the slip, and the evidence verifies
- * offline. I10: nobody else is.
+ * A payer that promises a coin in a slip and gives it to somebody else is convicted, with evidence that verifies
+ * offline (invariant I11). Nobody else is convicted (invariant I10).
  */
 class DoubleSpendTest {
     private static final long DEADLINE_MICROS = 1_000_000;
@@ -88,7 +88,7 @@ class DoubleSpendTest {
     }
 
     @Test
-    void norDoesBuryingItsHopsInTheArchive() {
+    void buryingHopsInTheArchiveDoesNotHideADoubleSpend() {
         PaymentSlip slip = Evidence.slip(ALICE, EscrowCommands.SLIP_MICROS_MAX, spend(2, 0, CAROL), spend(1, 0, CAROL));
         cast.transfers(ALICE, spend(1, 0, BOB));
         for (int period = 0; period < 17; period++) {
@@ -124,7 +124,7 @@ class DoubleSpendTest {
     }
 
     @Test
-    void servicesAboveHearWhoPaidTwiceWithTheEvidence() {
+    void servicesAboveReceiveTheDoubleSpendWithItsEvidence() {
         DoubleSpend evidence = evidenceAgainstAlice();
         assertEquals(
                 List.of(new DoubleSpendAttempted(ALICE.id(), CAROL.id(), new CoinId(1), evidence.encode())),
@@ -132,7 +132,7 @@ class DoubleSpendTest {
     }
 
     @Test
-    void aSlipThatCanBeHonouredIs() {
+    void aValidSlipIsPaid() {
         PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL), spend(2, 0, CAROL));
         cast.done(CAROL, new Redeem(slip));
         assertEquals(20, cast.ledger().balance(CAROL.id()));
@@ -140,7 +140,7 @@ class DoubleSpendTest {
         assertEquals(List.of(), listener.heard());
     }
 
-    /** Two devices, a lost answer, a changed mind: whatever was sent to the ledger, refusing it is all that happens. */
+    /** After two devices, a lost answer or a changed mind, the ledger only refuses the second spend. */
     @Test
     void spendsThatTheOrderRefusesConvictNobody() {
         cast.transfers(ALICE, spend(1, 0, BOB));
@@ -151,7 +151,7 @@ class DoubleSpendTest {
     }
 
     @Test
-    void aSlipIsBroughtByWhomItNamesBeforeItsDeadline() {
+    void onlyItsReceiverRedeemsASlipAndOnlyBeforeTheDeadline() {
         PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL));
         cast.transfers(ALICE, spend(1, 0, BOB));
         cast.refused(LedgerStatus.NOT_THE_RECEIVER, BOB, new Redeem(slip));
@@ -160,7 +160,7 @@ class DoubleSpendTest {
     }
 
     @Test
-    void aSlipForAnotherGroupOrWithoutASignatureIsNone() {
+    void aSlipForAnotherGroupOrWithoutASignatureIsRefused() {
         List<Spend> spends = List.of(spend(1, 0, CAROL));
         PaymentSlip elsewhere = PaymentSlip.sign(Digest.ZERO, ALICE, 0, spends, DEADLINE_MICROS);
         cast.refused(LedgerStatus.SLIP_NOT_SIGNED, CAROL, new Redeem(elsewhere));
@@ -181,7 +181,7 @@ class DoubleSpendTest {
         cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, new Redeem(slip));
     }
 
-    /** What an honest payer does: the ledger keeps the coins for the slip, from all her devices. */
+    /** An honest payer sets the coins aside, which protects them from all her devices. */
     @Test
     void coinsSetAsideLeaveByTheSlipAlone() {
         MacClient alice = client(ALICE);
@@ -217,7 +217,7 @@ class DoubleSpendTest {
     }
 
     @Test
-    void coinsAreSetAsideForSoLongAsTheLedgerCanLookBack() {
+    void coinsAreSetAsideNoLongerThanTheLedgerCanLookBack() {
         MacClient alice = client(ALICE);
         assertEquals(
                 LedgerStatus.DEADLINE_TOO_FAR,
@@ -240,8 +240,8 @@ class DoubleSpendTest {
         assertEquals(20, cast.ledger().balance(ALICE.id()));
     }
 
-    private MacClient client(Identity who) {
-        return new MacClient(cast.harness.client(who));
+    private MacClient client(Identity sender) {
+        return new MacClient(cast.harness.client(sender));
     }
 
     @Test

@@ -158,11 +158,11 @@ class EscrowTest {
     }
 
     /**
-     * A hundred places. Carol has a thousand pennies and would fill them all, under as many keys as she likes. Dave, who has 45, can still
-     * put one in escrow.
+     * The table holds a hundred escrows. Carol has a thousand pennies and would fill it, under as many keys as she
+     * likes. Dave, who has 45, can still put one in escrow.
      */
     @Test
-    void smallCoinsCannotFillThePlacesForEscrows() {
+    void smallCoinsCannotFillTheTableOfEscrows() {
         var budget = new LedgerConfiguration.Budget(250, 1_000, 100, 1_000_000);
         Cast crowded = new Cast(ServiceHarness.with(
                 Ledger.mount(new LedgerConfiguration(Cast.MINT.id(), 1_000_000, List.of(1L, 100L), budget))));
@@ -207,7 +207,7 @@ class EscrowTest {
     }
 
     @Test
-    void whatIsInEscrowIsStillAtStake() {
+    void coinsInEscrowStillCountAsStake() {
         cast.done(ALICE, HOLD);
         assertEquals(20, cast.ledger().stake(ALICE.id()));
         cast.done(ALICE, new Money.Release(FIRST_OF_ALICE));

@@ -12,7 +12,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 
-/** What an outsider needs to judge evidence: the group's id and arithmetic. */
+/** Verifies evidence as an outsider does, with the group's id alone. */
 final class Evidence {
     private Evidence() {}
 

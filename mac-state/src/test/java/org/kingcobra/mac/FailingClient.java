@@ -10,7 +10,6 @@ import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -20,11 +19,11 @@ import org.kingcobra.bft.testing.ServiceHarness;
 final class FailingClient implements Client {
     private final Client client;
 
-    /** Another one stands for a group that was founded anew. */
+    /** A test sets another id to simulate another group. */
     Digest groupId = ServiceHarness.groupId();
-    /** What the next command meets at the call: it is not sent. */
+    /** The exception that the next command throws before it is sent. */
     Optional<RuntimeException> refusal = Optional.empty();
-    /** What the next command meets later: it is lost. */
+    /** The exception with which the next command's future fails. The command is lost. */
     Optional<RuntimeException> loss = Optional.empty();
 
     FailingClient(ServiceHarness harness, Identity identity) {

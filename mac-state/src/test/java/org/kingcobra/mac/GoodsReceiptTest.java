@@ -28,13 +28,13 @@ import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
 
-/** On a ledger with four places for receipts, which remembers four transactions. */
+/** The ledger of these tests holds four receipts, and remembers four transactions. */
 class GoodsReceiptTest {
     private Cast cast = new Cast(ServiceHarness.with(Ledger.mount(new LedgerConfiguration(
             MINT.id(), 1_000, List.of(10L), new LedgerConfiguration.Budget(250, EXPIRY, 4, EXPIRY)))));
 
-    private MacClient client(Identity who) {
-        return new MacClient(cast.harness.client(who));
+    private MacClient client(Identity sender) {
+        return new MacClient(cast.harness.client(sender));
     }
 
     private void refused(LedgerStatus status, JointTransaction transaction) {
@@ -47,8 +47,8 @@ class GoodsReceiptTest {
         return transaction;
     }
 
-    private List<GoodsReceipt> held(Identity who) {
-        return client(who).receipts().join().orThrow();
+    private List<GoodsReceipt> held(Identity sender) {
+        return client(sender).receipts().join().orThrow();
     }
 
     private void forgetTransactions() {
@@ -110,7 +110,7 @@ class GoodsReceiptTest {
     }
 
     @Test
-    void aWithdrawalIsAbortedWhateverDeadlinesTheLedgerHasForgotten() {
+    void aWithdrawalIsAbortedEvenIfLaterDeadlinesAreForgotten() {
         cast.done(MINT, new Mint(10, 1, ALICE.id()));
         JointTransaction withdrawn = terms(paying(ALICE, spend(1, 0, BOB), 10));
         forgetTransactions();
@@ -142,7 +142,7 @@ class GoodsReceiptTest {
     }
 
     @Test
-    void freeKeysFillHalfThePlacesAndADepositComesBack() {
+    void freeKeysFillHalfOfTheTableAndADepositComesBack() {
         cast.done(MINT, new Mint(10, 10, ALICE.id()));
         committed(issuing(RICE, BOB, "", 2));
         refused(LedgerStatus.TOO_MANY_RECEIPTS, signed(issuing(RICE, BOB, "", 1)));

@@ -36,7 +36,7 @@ import org.kingcobra.mac.MacTransaction.Moves;
 
 /**
  * An owner pays with two devices that know nothing of each other and that crash at any step: before and after a payment is written down,
- * sent, executed, answered. What was sent may be executed much later. Beside her, a cheat promises coins twice.
+ * sent, executed, answered. A sent command may be executed much later. Beside her, a cheat promises coins twice.
  */
 class HonestOwnersProperties {
     private static final Identity MINT = ServiceHarness.identity("mint");
@@ -59,9 +59,9 @@ class HonestOwnersProperties {
 
     private static final class Crash extends RuntimeException {}
 
-    /** Everybody, and the ledger. */
+    /** All clients and the ledger. */
     private static final class Town {
-        /** What a device has written, which outlives it. */
+        /** A device's disk, which survives a crash. */
         private final class Disk implements ClientMemory {
             private List<ByteString> entries = new ArrayList<>();
 
@@ -85,7 +85,7 @@ class HonestOwnersProperties {
             }
         }
 
-        /** A connection that may lose what it carries, or deliver it late. */
+        /** A connection that may lose a message, or deliver it late. */
         private final class Line implements Client {
             private final Identity identity;
 
@@ -144,14 +144,14 @@ class HonestOwnersProperties {
             public void close() {}
         }
 
-        /** One device: what it has on disk, and the program that runs on it until it crashes. */
+        /** One device: its disk, and the program that runs on it until it crashes. */
         private final class Device {
             private final Disk disk = new Disk();
             private MacClient program = start();
             /** Invoices that this device has to pay, one coin each. */
             private int open;
 
-            /** What it has written down beside them, so that no payment counts twice. */
+            /** The payments that it has recorded for the invoices, so that none counts twice. */
             private final Set<String> noted = new TreeSet<>();
 
             private MacClient start() {
@@ -249,7 +249,7 @@ class HonestOwnersProperties {
                     cheat(random.nextInt(4));
                     cheated++;
                 }
-                whatComesLate();
+                deliverLateCommandsAndSlips();
                 ledger.advanceTo(MINT.id(), ledger.nowMicros() + ROUND_MICROS);
                 giveBack();
             }
@@ -271,14 +271,14 @@ class HonestOwnersProperties {
                     .map(event -> ((DoubleSpendAttempted) event).spender());
         }
 
-        private void whatComesLate() {
+        private void deliverLateCommandsAndSlips() {
             if (!late.isEmpty() && random.nextInt(3) == 0) {
                 late.remove().run();
             }
             for (PaymentSlip slip : List.copyOf(slips)) {
                 if (random.nextInt(ROUNDS_UNTIL_A_SLIP_IS_BROUGHT) == 0) {
                     brought.add(LedgerStatus.of(redeem(OTHER_SHOP, slip)));
-                    if (random.nextInt(3) > 0) { // else it is brought again
+                    if (random.nextInt(3) > 0) { // Otherwise it is redeemed again.
                         slips.remove(slip);
                     }
                 }

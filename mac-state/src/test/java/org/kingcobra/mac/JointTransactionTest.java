@@ -53,8 +53,8 @@ class JointTransactionTest {
     private final MacClient alice = client(ALICE);
     private final MacClient bob = client(BOB);
 
-    private MacClient client(Identity who) {
-        return new MacClient(cast.harness.client(who));
+    private MacClient client(Identity sender) {
+        return new MacClient(cast.harness.client(sender));
     }
 
     private void refused(LedgerStatus status, JointTransaction transaction) {
@@ -273,7 +273,7 @@ class JointTransactionTest {
     }
 
     @Test
-    void whatIsSignedNeverChanges() {
+    void theSignedBytesNeverChange() {
         assertEquals(
                 "adb22cba",
                 JointTransaction.of(Digest.ZERO, List.of(issuing(TEA, BOB, "order", 1), BOB_PAYS))

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the ledger should be, said as simply as possible: a list of holders for every coin. Knows nothing of columns and hops. */
+/** The simplest model of the ledger: a list of holders for every coin, without columns or a log of hops. */
 final class LedgerModel {
     enum Condition {
         FREE,
@@ -22,7 +22,7 @@ final class LedgerModel {
         final Set<Integer> paidAt = new TreeSet<>();
 
         Condition condition = Condition.FREE;
-        /** What it did in this period. */
+        /** Its moves in this period. */
         int worn;
 
         Coin(long value, int holder) {
@@ -43,7 +43,7 @@ final class LedgerModel {
 
     final List<Coin> coins = new ArrayList<>();
     final TreeMap<EscrowId, Promise> promises = new TreeMap<>();
-    /** Who ever had a coin. */
+    /** The clients that have ever held a coin. */
     final Set<Integer> known = new TreeSet<>();
 
     private final LedgerConfiguration.Budget budget;

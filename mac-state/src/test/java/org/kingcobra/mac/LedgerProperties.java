@@ -31,7 +31,7 @@ class LedgerProperties {
         }
     };
 
-    /** M-MAC-01: a million operations in all, each compared with the model. */
+    /** Runs a million operations in all, each compared with the model. */
     @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
     void operationsOnCoinsKeepReferencesOwnershipAndValue(@ForAll("steps") List<Step> steps) {
         CoinOperations operations = new CoinOperations(TransferRule::new);
@@ -71,10 +71,10 @@ class LedgerProperties {
         PureLedger restored = one.ledger.restored();
         assertEquals(one.ledger.root(), restored.root());
         assertEquals(List.of(), restored.ledger.audit());
-        ClientId who = Cast.ALICE.id();
+        ClientId sender = Cast.ALICE.id();
         assertEquals(
-                one.ledger.execute(who, new TrailOf(new CoinId(1), 0)),
-                restored.execute(who, new TrailOf(new CoinId(1), 0)));
+                one.ledger.execute(sender, new TrailOf(new CoinId(1), 0)),
+                restored.execute(sender, new TrailOf(new CoinId(1), 0)));
     }
 
     @Provide

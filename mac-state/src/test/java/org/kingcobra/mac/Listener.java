@@ -12,11 +12,14 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 
-/** A service above the ledger, as requests and arbiters are: hears its events and calls it within a command of its own. */
+/**
+ * A service above the ledger, like the market and the court. It receives the ledger's events, and calls it within its
+ * own commands.
+ */
 final class Listener {
     static final int TAG = 9;
 
-    /** What the service does to the ledger on its next command. */
+    /** The service's call to the ledger in its next command. */
     @FunctionalInterface
     interface Call {
         Object on(Ledger ledger, Ordered cause);

@@ -25,8 +25,8 @@ class MacClientTest {
     private final MacClient alice = wallet(ALICE);
     private final MacClient bob = wallet(BOB);
 
-    private MacClient wallet(Identity who) {
-        return new MacClient(cast.harness.client(who));
+    private MacClient wallet(Identity sender) {
+        return new MacClient(cast.harness.client(sender));
     }
 
     @Test
@@ -40,7 +40,7 @@ class MacClientTest {
     }
 
     @Test
-    void theReceiverTakesTheCoinInHand() {
+    void theReceiverGetsAHandleForTheCoin() {
         alice.coins().join().orThrow().get(0).move(BOB.id()).join();
         MacCoin received = bob.receive(new CoinId(1)).join().orThrow();
         assertEquals(1, received.hop());
@@ -78,7 +78,7 @@ class MacClientTest {
     }
 
     @Test
-    void aCancelledTransactionLeavesTheCoinsInHand() {
+    void aCancelledTransactionReturnsItsCoins() {
         MacTransaction transaction =
                 alice.transaction().pay(alice.coins().join().orThrow().get(0), BOB.id());
         MacCoin coin = transaction.cancel().get(0);
@@ -87,7 +87,7 @@ class MacClientTest {
     }
 
     @Test
-    void aBatchMovesEachCoinForItself() {
+    void aBatchMovesEachCoinIndependently() {
         List<MacCoin> coins = alice.coins().join().orThrow();
         cast.done(ALICE, new OpenEscrow(List.of(spend(1, 0, CAROL)), 1_000));
         Moves moves = alice.transaction()
@@ -156,7 +156,7 @@ class MacClientTest {
     }
 
     @Test
-    void aTrailIsProvedToWhoBelievesTheStateRoot() {
+    void aTrailIsProvedAgainstATrustedStateRoot() {
         alice.coins().join().orThrow().get(0).move(BOB.id()).join();
         TrailProof proof = bob.trailProof(new CoinId(1), 0).join().value().orElseThrow();
         var stateRoot = cast.harness.stateRoots().get(Ledger.NAME);

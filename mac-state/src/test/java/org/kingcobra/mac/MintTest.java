@@ -50,7 +50,7 @@ class MintTest {
     }
 
     @Test
-    void theReaperComesUnaskedWithinItsInterval() {
+    void theReaperRunsAutomaticallyWithinItsInterval() {
         cast.harness.advanceTo(1);
         cast.done(ALICE, Retire.of(List.of(Cast.spend(1, 0, ALICE))));
         assertEquals(0, cast.ledger().supply().reaped());
@@ -83,7 +83,7 @@ class MintTest {
     }
 
     @Test
-    void configurationsThatMakeNoSenseAreNoConfigurations() {
+    void invalidConfigurationsAreRejected() {
         assertThrows(IllegalArgumentException.class, () -> new LedgerConfiguration(MINT.id(), 0, List.of(1L)));
         assertThrows(IllegalArgumentException.class, () -> new LedgerConfiguration(MINT.id(), 1, List.of()));
         assertThrows(IllegalArgumentException.class, () -> new LedgerConfiguration(MINT.id(), 1, List.of(0L)));
@@ -93,14 +93,14 @@ class MintTest {
     }
 
     @Test
-    void replicasFoundedDifferentlyHaveDifferentRoots() {
+    void differentConfigurationsGiveDifferentRoots() {
         var other = ServiceHarness.with(Ledger.mount(new LedgerConfiguration(BOB.id(), 30, List.of(10L))));
         var one = ServiceHarness.with(Ledger.mount(new LedgerConfiguration(MINT.id(), 30, List.of(10L))));
         assertEquals(false, one.stateRoots().equals(other.stateRoots()));
     }
 
     @Test
-    void theIdThatPeopleSeeLeadsBackToTheCoin() {
+    void theUuidLeadsBackToTheCoin() {
         UUID uuid = new CoinId(5).uuid(MINT.id());
         assertEquals(8, uuid.version());
         assertEquals(2, uuid.variant());

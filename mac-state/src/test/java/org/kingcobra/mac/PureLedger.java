@@ -29,9 +29,9 @@ import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** A ledger without a host: no signatures, so that a property can run a million operations. */
+/** A ledger without an executor: no signatures, so that a property can run a million operations. */
 final class PureLedger {
-    /** What a command's envelope says of the group. */
+    /** An envelope that holds only the group's id. */
     private static final ByteString ENVELOPE = SignedEnvelope.newBuilder()
             .setBody(EnvelopeBody.newBuilder()
                     .setGroup(ServiceHarness.groupId().bytes())
@@ -80,12 +80,12 @@ final class PureLedger {
         journal.commit();
     }
 
-    Reply execute(ClientId who, ByteString transfer) {
-        return execute(who, new RequestedOperation(Ledger.TAG, transfer));
+    Reply execute(ClientId sender, ByteString transfer) {
+        return execute(sender, new RequestedOperation(Ledger.TAG, transfer));
     }
 
-    Reply execute(ClientId who, Request<?> request) {
-        return execute(who, RequestedOperation.of(request));
+    Reply execute(ClientId sender, Request<?> request) {
+        return execute(sender, RequestedOperation.of(request));
     }
 
     Reply read(ByteString query) {
@@ -105,9 +105,9 @@ final class PureLedger {
         }
     }
 
-    Reply execute(ClientId who, RequestedOperation operation) {
+    Reply execute(ClientId sender, RequestedOperation operation) {
         int mark = journal.mark();
-        Reply reply = apply(operation.service(), ordered(who, operation.payload()));
+        Reply reply = apply(operation.service(), ordered(sender, operation.payload()));
         if (!reply.effective()) {
             journal.undoTo(mark);
         }
@@ -116,16 +116,16 @@ final class PureLedger {
     }
 
     /** Sends a request as a service above would, within a command of this client. */
-    Reply executeAsService(ClientId who, Request<?> request) {
+    Reply executeAsService(ClientId sender, Request<?> request) {
         caller = OptionalInt.of(Listener.TAG);
-        Reply reply = execute(who, request);
+        Reply reply = execute(sender, request);
         caller = OptionalInt.empty();
         return reply;
     }
 
-    private Ordered ordered(ClientId who, ByteString command) {
+    private Ordered ordered(ClientId sender, ByteString command) {
         sequence++;
-        OperationId operation = new OperationId(who, sequence);
+        OperationId operation = new OperationId(sender, sequence);
         return new Ordered(sequence, 0, operation, command, nowMicros, new Origin(ENVELOPE, 0));
     }
 

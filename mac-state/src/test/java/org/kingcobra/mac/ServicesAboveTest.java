@@ -18,7 +18,7 @@ import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 
-/** What requests and arbiters do to the ledger within commands of their own. */
+/** The calls that services such as the market make to the ledger within their own commands. */
 class ServicesAboveTest {
     private static final EscrowId ESCROW = new EscrowId(Listener.TAG, ByteString.copyFromUtf8("request 1"));
     private static final long DEADLINE_MICROS = 1_000_000;
@@ -44,7 +44,7 @@ class ServicesAboveTest {
     }
 
     @Test
-    void theDeadlineIsHeardAbove() {
+    void servicesAboveReceiveTheRefundAtTheDeadline() {
         hold(CAROL.id(), 1);
         cast.harness.advanceTo(DEADLINE_MICROS);
         assertEquals(List.of(new EscrowRefunded(ESCROW, ALICE.id(), CAROL.id(), 10, true)), above.heard());
@@ -67,7 +67,7 @@ class ServicesAboveTest {
     }
 
     @Test
-    void whatAServiceDidIsUndoneWhenItsCommandIsRefused() {
+    void aServicesChangesAreUndoneWhenItsCommandIsRefused() {
         var root = cast.harness.stateRoots().get(Ledger.NAME);
         assertEquals("", call((ledger, cause) -> {
             ledger.hold(ESCROW, ALICE.id(), CAROL.id(), List.of(new CoinId(1)), DEADLINE_MICROS);

@@ -67,8 +67,8 @@ record Step(Kind kind, int actor, int coin, int receiver, Slip slip, boolean joi
 
     @Override
     public String toString() {
-        String who = actor == HOLDER ? "its holder" : "participant " + actor;
+        String sender = actor == HOLDER ? "its holder" : "participant " + actor;
         String how = slip == Slip.NONE ? "" : " " + slip;
-        return (joined ? "+" : "") + kind + " coin#" + coin + " by " + who + " to " + receiver + how;
+        return (joined ? "+" : "") + kind + " coin#" + coin + " by " + sender + " to " + receiver + how;
     }
 }

@@ -23,7 +23,7 @@ import org.kingcobra.bft.state.SpaceRoots;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.LedgerCommands.ProveTrail;
 
-/** M-MAC-05: who believes the root of the ledger's state needs to believe nothing else to believe a coin's trail. */
+/** A verifier that trusts the root of the ledger's state can verify a coin's trail without trusting anything else. */
 class TrailProofTest {
     private static final CoinId COIN = new CoinId(1);
 
@@ -124,11 +124,11 @@ class TrailProofTest {
 
     /** One client that asks all the time must not keep others from their proofs. */
     @Test
-    void allWhoAskAtOnceGetTheirProof() {
+    void concurrentClientsAllGetTheirProofs() {
         cast.harness.advanceTo(1_000);
         asked();
-        for (Identity who : List.of(CAROL, CAROL, ALICE)) {
-            ByteString proof = cast.answer(who, new ProveTrail(COIN, 0));
+        for (Identity sender : List.of(CAROL, CAROL, ALICE)) {
+            ByteString proof = cast.answer(sender, new ProveTrail(COIN, 0));
             assertEquals("", Evidence.valid(TrailProof.decode(proof)).reasonAgainst(COIN, stateRoot()));
         }
     }
@@ -145,7 +145,7 @@ class TrailProofTest {
     }
 
     @Test
-    void noTrailOfACoinThatIsNoneIsProved() {
+    void anUnknownCoinHasNoTrailProof() {
         cast.refused(LedgerStatus.COIN_UNKNOWN, BOB, new ProveTrail(new CoinId(9), 0));
     }
 

@@ -15,14 +15,14 @@ import org.kingcobra.mac.Ledger.HopPath;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Trail.Step;
 
-/** M-MAC-05: the first of the trail is the holder, there is one hop a transfer, and no hop can be edited or left out. */
+/** A trail begins with the current holder and has one hop for each transfer. No hop can be edited or omitted. */
 class TrailTest {
     private static final CoinId COIN = new CoinId(1);
 
     private final Cast cast = Cast.withThreeCoins();
 
     @Test
-    void theTrailTellsEveryHolderNewestFirst() {
+    void theTrailListsEveryHolderNewestFirst() {
         Trail trail = movedThreeTimes();
         assertEquals(List.of(ALICE.id(), CAROL.id(), BOB.id(), ALICE.id()), trail.holders());
         assertEquals("", trail.reasonAgainst(COIN, cast.ledger().roots()));
@@ -69,7 +69,7 @@ class TrailTest {
             steps.remove(i);
             String reason = new Trail(trail.roots(), steps, 0)
                     .reasonAgainst(COIN, cast.ledger().roots());
-            // without the newest it is the trail as it was before, which is true: f+1 replicas say what is newest
+            // Without its newest step it is an earlier, valid trail. Only f+1 replicas can vouch for the newest step.
             assertEquals(i == 0, reason.isEmpty(), reason);
         }
     }

@@ -34,7 +34,7 @@ class TranscriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"double_spend.txt", "escrow.txt"})
-    void theStoryGoesAsItIsWritten(String name) throws IOException {
+    void repliesMatchTheTranscript(String name) throws IOException {
         Path file = FOLDER.resolve(name);
         List<String> written = Files.readAllLines(file, UTF_8);
         List<String> played = play(written);
@@ -59,27 +59,27 @@ class TranscriptTest {
     }
 
     private String act(List<String> words) {
-        Identity who = ServiceHarness.identity(words.get(0));
+        Identity sender = ServiceHarness.identity(words.get(0));
         List<String> arguments = words.subList(2, words.size());
         return switch (words.get(1)) {
-            case "mints" -> done(who, new Mint(number(arguments, 0), (int) number(arguments, 2), id(arguments, 4)));
-            case "transfers" -> told(cast.does(who, LedgerCommands.transfer(spends(arguments))));
-            case "holds" -> done(who, new OpenEscrow(spends(arguments), 1_000_000));
-            case "releases" -> done(who, new Money.Release(escrow(arguments)));
-            case "refunds" -> done(who, new Money.Refund(escrow(arguments)));
-            case "retires" -> done(who, Retire.of(spends(arguments)));
+            case "mints" -> done(sender, new Mint(number(arguments, 0), (int) number(arguments, 2), id(arguments, 4)));
+            case "transfers" -> told(cast.does(sender, LedgerCommands.transfer(spends(arguments))));
+            case "holds" -> done(sender, new OpenEscrow(spends(arguments), 1_000_000));
+            case "releases" -> done(sender, new Money.Release(escrow(arguments)));
+            case "refunds" -> done(sender, new Money.Refund(escrow(arguments)));
+            case "retires" -> done(sender, Retire.of(spends(arguments)));
             case "waits" -> {
                 cast.harness.advanceTo(number(arguments, 0));
                 yield "time passed";
             }
             case "signs" -> {
                 slip = Evidence.slip(
-                        who,
+                        sender,
                         1_000_000,
                         spends(arguments.subList(1, arguments.size())).toArray(Spend[]::new));
                 yield "a payment slip, handed over";
             }
-            case "redeems" -> redeems(who);
+            case "redeems" -> redeems(sender);
             case "trail" -> trail(number(arguments, 0));
             case "supply" -> cast.ledger().supply().toString();
             case "root" ->
@@ -89,8 +89,8 @@ class TranscriptTest {
         };
     }
 
-    private String done(Identity who, Request<?> command) {
-        return told(cast.does(who, command));
+    private String done(Identity sender, Request<?> command) {
+        return told(cast.does(sender, command));
     }
 
     private static String told(Reply reply) {
@@ -115,9 +115,9 @@ class TranscriptTest {
         return EscrowId.of(new org.kingcobra.bft.OperationId(payer.id(), number(words, 1)));
     }
 
-    /** Brings the slip that was signed last. */
-    private String redeems(Identity who) {
-        Reply reply = cast.does(who, new Redeem(slip));
+    /** Redeems the slip that was signed last. */
+    private String redeems(Identity sender) {
+        Reply reply = cast.does(sender, new Redeem(slip));
         if (!reply.isDone() || Evidence.redeemed(reply).isPaid()) {
             return told(reply);
         }

@@ -66,7 +66,7 @@ class TransferTest {
     }
 
     @Test
-    void aPlaceOutsideTheTableNamesNobody() {
+    void anIndexOutsideTheTableIsAnUnknownReceiver() {
         Transfer columns = Transfer.newBuilder()
                 .addCoins(1)
                 .addHops(0)
@@ -88,7 +88,7 @@ class TransferTest {
     }
 
     @Test
-    void aHopGoneByNamedByWhoNeverHeldTheCoinConvictsNobody() {
+    void aStrangersSpendOfAPastHopConvictsNobody() {
         cast.transfers(ALICE, spend(1, 0, BOB));
         cast.refused(LedgerStatus.NOT_THE_OWNER, CAROL, LedgerCommands.transfer(List.of(spend(1, 0, CAROL))));
     }
@@ -111,7 +111,7 @@ class TransferTest {
     }
 
     @Test
-    void secondTransferOfASpentCoinIsRefusedAndThatIsAll() {
+    void secondTransferOfASpentCoinIsRefusedWithoutAnAccusation() {
         cast.transfers(ALICE, spend(1, 0, BOB));
         refused(LedgerStatus.HOP_GONE_BY, spend(1, 0, CAROL));
         assertEquals(Optional.of(BOB.id()), cast.ledger().owner(new CoinId(1)));
@@ -169,7 +169,7 @@ class TransferTest {
     }
 
     @Test
-    void aNewcomerWhoStandsInTheTableTwiceIsOneReceiver() {
+    void aNewcomerListedTwiceIsOneReceiver() {
         Transfer columns = Transfer.newBuilder()
                 .addCoins(1)
                 .addCoins(1)
@@ -209,7 +209,7 @@ class TransferTest {
 
     /** Replies are state: a text of Protocol Buffers would make replicas diverge that use two versions of it. */
     @Test
-    void noTextOfALibraryStandsInAReply() {
+    void noReplyContainsALibrarysText() {
         ByteString cutShort = LedgerCommands.transfer(List.of(spend(1, 0, BOB))).substring(0, 9);
         assertEquals(
                 "expected a command of the ledger", cast.does(ALICE, cutShort).text());
@@ -217,7 +217,7 @@ class TransferTest {
         assertEquals("expected a payment slip", cast.does(ALICE, slip).text());
     }
 
-    /** A trail is followed only so far, and each step is charged: anybody can name a hop long gone by. */
+    /** A trail is followed only so far, and each step is charged: anybody can name a very old hop. */
     @Test
     void hopsTooFarBackAreNotFollowed() {
         int hops = TransferRule.LOOKED_BACK_MAX + 1;

@@ -73,7 +73,7 @@ class WalletTest {
 
     /** A shop whose every request handler makes its own {@link MacClient} on the shop's one client. */
     @Test
-    void allWhoPayWithOneClientShareItsWallet() {
+    void allPaymentsThroughOneClientShareItsWallet() {
         Client shop = program();
         MacCoin inOne = new MacClient(shop).coins().join().orThrow().get(0);
         MacCoin inTwo = new MacClient(shop).coins().join().orThrow().get(0);
@@ -165,7 +165,10 @@ class WalletTest {
                 new IllegalArgumentException("expected a smaller payload"));
     }
 
-    /** She is told that nothing was sent and pays with the other coin; the first payment must not follow, not even after a restart. */
+    /**
+     * She learns that nothing was sent and pays with the other coin; the first payment must not follow, not even after
+     * a restart.
+     */
     @ParameterizedTest
     @MethodSource("nothingWasSent")
     void aPaymentThatWasNeverSentIsNotMadeLater(RuntimeException reason) {
@@ -226,7 +229,7 @@ class WalletTest {
         assertEquals(110, cast.ledger().balance(BOB.id()));
     }
 
-    /** The ledger knows what became of it. */
+    /** The ledger knows its outcome. */
     @Test
     void aPaymentThatWasExecutedIsOverThoughItsResultIsForgotten() {
         FailingClient client = program();
@@ -323,7 +326,7 @@ class WalletTest {
     }
 
     @Test
-    void whatWasAnsweredIsForgottenInTime() {
+    void answeredPaymentsAreEventuallyForgotten() {
         Wallet wallet = Wallet.open(program(), disk);
         wallet.sign(Ledger.TAG, List.of(new CoinId(9)), LedgerCommands.transfer(List.of(spend(9, 0, BOB))));
         ByteString payment = LedgerCommands.transfer(List.of(spend(1, 0, BOB)));

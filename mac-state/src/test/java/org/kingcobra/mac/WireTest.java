@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Identity;
 
-/** The bytes of every transfer, for ever: what was signed once must be read the same way by every later version. */
+/** The bytes of every transfer. Every later version must read a signed transfer in the same way. */
 class WireTest {
     private static final Identity BOB = Cast.BOB;
     private static final String BOB_KEY =

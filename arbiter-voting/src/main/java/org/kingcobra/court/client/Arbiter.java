@@ -37,7 +37,12 @@ public final class Arbiter {
     private final Judge judge;
     private final Turns turns;
 
-    /** @param identity the client's own */
+    /**
+     * Creates an arbiter that is not running yet.
+     *
+     * @param identity the client's own identity
+     * @throws IllegalArgumentException if the identity is not the client's
+     */
     public Arbiter(Client client, Identity identity, Judge judge) {
         checkArgument(
                 identity.id().equals(client.id()),
@@ -71,7 +76,9 @@ public final class Arbiter {
         };
     }
 
-    /** In place of {@link #start}: takes each turn that is due now, and answers with how many it took. It uses no timer. */
+    /**
+     * An alternative to {@link #start} without a timer: takes each turn that is due now, and answers with their number.
+     */
     public CompletableFuture<Integer> step() {
         return turns.step();
     }

@@ -66,6 +66,7 @@ public final class CourtReader {
                 last -> new ListDecisions(last.map(Verdict::number).orElse(Long.MAX_VALUE)));
     }
 
+    /** All stored citations, by their keys. */
     public List<StoredCitation> citations() {
         return pages(CourtLimits.LISTED_CITATIONS, Integer.MAX_VALUE, ListCitations::new);
     }

@@ -58,11 +58,17 @@ public final class Litigant {
         }
     }
 
-    /** @param identity the client's own. The nonces come from it */
+    /**
+     * Creates a litigant with {@link Policy#DEFAULT}.
+     *
+     * @param identity the client's own identity, from which the nonces are derived
+     * @throws IllegalArgumentException if the identity is not the client's
+     */
     public Litigant(Client client, Identity identity) {
         this(client, identity, Policy.DEFAULT);
     }
 
+    /** As {@link #Litigant(Client, Identity)}, with another policy. */
     public Litigant(Client client, Identity identity, Policy policy) {
         this(client, Turns.secret(identity), policy, matter -> true);
         checkArgument(
@@ -91,7 +97,9 @@ public final class Litigant {
         return turns.start(new Poller());
     }
 
-    /** In place of {@link #start}: takes each turn that is due now, and answers with how many it took. It uses no timer. */
+    /**
+     * An alternative to {@link #start} without a timer: takes each turn that is due now, and answers with their number.
+     */
     public CompletableFuture<Integer> step() {
         return turns.step();
     }

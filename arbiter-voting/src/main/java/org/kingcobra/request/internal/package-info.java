@@ -1,4 +1,4 @@
-/** Shared by the clients of the market and the court. It is no API. */
+/** Code that the clients of the market and the court share. This package is not API. */
 @NullMarked
 package org.kingcobra.request.internal;
 

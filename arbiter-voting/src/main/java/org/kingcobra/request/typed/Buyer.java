@@ -132,7 +132,7 @@ final class Buyer {
         });
     }
 
-    /** Several orders may be told the same epoch, and must then share its counter. */
+    /** Several orders may receive the same epoch, and must then share its counter. */
     private synchronized void beginBoot(long epochMillis) {
         if (ids.bootEpochMillis() != epochMillis) {
             ids = new MessageIds(node, -1, () -> epochMillis);

@@ -18,8 +18,8 @@ import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
 
 /**
- * A request type whose orders and goods are records, or other types that {@link RecordCodec} takes (M-REQ-03). Buyers and
- * sellers share it as a constant. An encoded order or delivery has at most {@link MarketLimits#BODY_BYTES} bytes.
+ * A request type whose orders and goods are records, or other types that {@link RecordCodec} takes. Buyers and sellers
+ * share it as a constant. An encoded order or delivery has at most {@link MarketLimits#BODY_BYTES} bytes.
  *
  * @param <O> the order
  * @param <G> the goods

@@ -57,7 +57,11 @@ public final class TypedMarket {
         this(client, CompletableFuture.delayedExecutor(Poller.PAUSE_SECONDS, TimeUnit.SECONDS));
     }
 
-    /** @param pollTimer runs each task after the pause between two polls */
+    /**
+     * Uses another timer for polling.
+     *
+     * @param pollTimer runs each task after the pause between two polls
+     */
     public TypedMarket(Client client, Executor pollTimer) {
         this.client = client;
         this.pollTimer = pollTimer;

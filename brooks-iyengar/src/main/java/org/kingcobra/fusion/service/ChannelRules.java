@@ -15,12 +15,12 @@ import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.Interval;
 
 /**
- * The owner's decisions about a channel. Each constructor throws an {@link IllegalArgumentException} that names the first
- * illegal value.
+ * The owner's decisions about a channel. Each constructor throws an {@link IllegalArgumentException} that names the
+ * first illegal value.
  *
- * @param sensors in the order in which results name them by index
- * @param tau how many of them may be faulty; has nothing to do with the number of faulty replicas
- * @param firstRound rounds below take no readings; a reconfiguration can skip rounds with it
+ * @param sensors results refer to a sensor by its index in this list
+ * @param tau how many sensors may be faulty, which is unrelated to the number of faulty replicas
+ * @param firstRound earlier rounds take no readings, so a reconfiguration can skip rounds
  */
 public record ChannelRules(
         Unit unit,
@@ -78,6 +78,7 @@ public record ChannelRules(
         return new ChannelRules(unit, sensors, tau, other, estimator, closeRule, firstRound);
     }
 
+    /** The same rules with another first round. */
     public ChannelRules from(long round) {
         return new ChannelRules(unit, sensors, tau, limits, estimator, closeRule, round);
     }
@@ -87,19 +88,23 @@ public record ChannelRules(
         return FusionLimits.openRoundsMax(sensors.size());
     }
 
+    /** The number of sensors and tau, for {@link org.kingcobra.fusion.BrooksIyengar}. */
     public FusionParameters parameters() {
         return new FusionParameters(sensors.size(), tau);
     }
 
     /**
-     * What closes a round beside its channel's owner, who always may.
+     * The conditions that close a round automatically. The channel's owner can always close it.
      *
-     * @param whenComplete as soon as every sensor has reported
-     * @param deadlineMicros this much agreed time after the (tau + 1)-th sensor reported, so that faulty sensors alone can let no round
-     *     expire; earlier rounds that are still open close with it; 0 for no deadline
+     * @param whenComplete whether it closes as soon as every sensor has reported
+     * @param deadlineMicros agreed time after the report of the (tau + 1)-th sensor, so faulty sensors alone cannot
+     *     start it; at most 7 days, or 0 for no deadline. Earlier open rounds close with it
      */
     public record CloseRule(boolean whenComplete, long deadlineMicros) {
+        /** Only the owner closes rounds. */
         public static final CloseRule BY_OWNER = new CloseRule(false, 0);
+
+        /** A round closes when every sensor has reported, without a deadline. */
         public static final CloseRule WHEN_COMPLETE = new CloseRule(true, 0);
 
         public CloseRule {
@@ -109,6 +114,7 @@ public record ChannelRules(
                     deadlineMicros);
         }
 
+        /** A round closes when every sensor has reported, or at the deadline. */
         public static CloseRule completeOrAfter(long deadlineMicros) {
             return new CloseRule(true, deadlineMicros);
         }
@@ -119,8 +125,8 @@ public record ChannelRules(
     }
 
     /**
-     * Which intervals a sensor of the channel may sign, in whole units of the channel. The largest width keeps out free riders,
-     * whose intervals are too wide ever to be wrong (FUSION 11.2).
+     * The limits on a sensor's intervals, in whole units of the channel. The maximum width excludes free riders, whose
+     * intervals are too wide ever to be wrong (FUSION 11.2).
      */
     public record ReadingLimits(long validMin, long validMax, long minWidth, long maxWidth) {
         /** How a reading breaks the limits, in the order in which it is tested. */
@@ -131,7 +137,7 @@ public record ChannelRules(
             TOO_NARROW
         }
 
-        /** Everything that can be fused at all. */
+        /** Accepts every legal {@link Interval}. */
         public static final ReadingLimits ANY =
                 new ReadingLimits(-Interval.LIMIT, Interval.LIMIT, 0, 2 * Interval.LIMIT);
 
@@ -150,6 +156,7 @@ public record ChannelRules(
                     maxWidth);
         }
 
+        /** The first limit that a reading breaks, or empty if it keeps all. */
         public Optional<Violation> violation(long lo, long hi) {
             if (lo > hi) {
                 return Optional.of(Violation.LOWER_END_ABOVE_UPPER_END);
@@ -169,7 +176,7 @@ public record ChannelRules(
      * A sensor of a channel.
      *
      * @param id the key that signs its readings
-     * @param name for people: 1 to 64 characters of {@code A-Z a-z 0-9 _ . : -}, as the name of a channel
+     * @param name a label for people, of 1 to 64 characters from {@code A-Z a-z 0-9 _. : -}
      */
     public record Sensor(ClientId id, String name) {
         public Sensor {

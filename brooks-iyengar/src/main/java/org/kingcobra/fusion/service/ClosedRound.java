@@ -4,9 +4,9 @@ import java.util.List;
 import org.kingcobra.fusion.FusionResult;
 
 /**
- * A round that was closed, and what it gave.
+ * A closed round with its result.
  *
- * @param epoch of the configuration that it was fused under, which also says who the sensors' indexes are
+ * @param epoch the epoch of the configuration under which it was fused, which also maps indexes to sensors
  */
 public record ClosedRound(String channel, long round, long epoch, FusionResult result, Watch watch) {
     /**
@@ -24,7 +24,7 @@ public record ClosedRound(String channel, long round, long epoch, FusionResult r
         }
     }
 
-    /** For replies on many rounds and for keeping: the regions may be many. */
+    /** A copy without the regions, which can be numerous. It is used for storage, and for answers with many rounds. */
     ClosedRound withoutRegions() {
         return result instanceof FusionResult.Fused fused
                 ? new ClosedRound(

@@ -6,13 +6,13 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.Interval;
 
 /**
- * The contract test has raised an alarm. That rests on at most tau sensors being faulty and on the test's error rate
- * ({@link ContractScore}): it is never a proof.
+ * The evidence of an alarm of the contract test. It is not a proof: it assumes at most tau faulty sensors, and the test
+ * has an error rate ({@link ContractScore}).
  *
- * @param reading of the sensor in the round that raised the alarm
- * @param others the hull of the points on which enough of those who reported agree; the reading meets none of them
+ * @param reading the sensor's reading in the round that raised the alarm
+ * @param others the hull of the points on which enough reporting sensors agree; the reading meets none of these points
  * @param reported how many readings counted in the round
- * @param score of the test, in sixteenths of a bit
+ * @param score the test's score, in sixteenths of a bit
  */
 public record ContractEvidence(
         String channel, long round, Interval reading, Interval others, int reported, int tau, int score) {
@@ -22,7 +22,7 @@ public record ContractEvidence(
         return CODEC.encode(this);
     }
 
-    /** Empty for bytes that are no evidence of a broken contract. */
+    /** Decodes the evidence, or returns empty for invalid bytes. */
     public static Optional<ContractEvidence> decode(ByteString bytes) {
         return CODEC.tryDecode(bytes);
     }

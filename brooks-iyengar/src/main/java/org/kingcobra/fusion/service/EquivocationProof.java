@@ -8,21 +8,23 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * A sensor told two parties two things: it signed one interval to a receiver, and another counted in the order (FUSION 7, class 1).
- * A second reading that only the order has seen is no such proof. The order refuses it, and it harms nobody.
+ * Proof that a sensor signed one interval to a receiver, while another one counted in the group (FUSION 7, class 1). A
+ * second reading that only the group has seen is not such a proof. The group refuses it, and it harms nobody.
  *
- * <p>Anybody can check the signature offline. What the order took is the word of the group that accuses, so the proof carries only if
- * {@link FusionService} brings it.
+ * <p>Anybody can verify the signature offline. Only the group vouches for the ordered reading, so the proof is valid
+ * only if it comes from {@link FusionService}.
  *
- * <p>The proof holds no envelope, so it does not matter how the ordered reading arrived. If another service or a timer submitted
- * it for the sensor, {@link FusionClient#sign} signs that very reading, and no proof against an honest sensor arises.
+ * <p>The proof holds no envelope, so it does not matter how the ordered reading arrived. If another service or a timer
+ * submitted it for the sensor, {@link FusionClient#sign} signs that very reading. So no proof against an honest sensor
+ * arises.
  *
- * @param orderedLo the lower end of what counted in the order
+ * @param orderedLo the lower end of the reading that counted in the group
+ * @param told the reading that the receiver got
  */
 public record EquivocationProof(SignedReading told, long orderedLo, long orderedHi) {
     private static final RecordCodec<EquivocationProof> CODEC = RecordCodec.of(EquivocationProof.class);
 
-    /** Whether the accused signed to a receiver of the group something else than what was ordered. */
+    /** Whether the accused signed a reading for this group that differs from the ordered one. */
     public boolean isAgainst(ClientId accused, Digest group, SignatureCheck signatures) {
         return differs() && told.sensor().equals(accused) && told.isSigned(group, signatures);
     }
@@ -35,7 +37,7 @@ public record EquivocationProof(SignedReading told, long orderedLo, long ordered
         return CODEC.encode(this);
     }
 
-    /** Empty for bytes that are no such proof. */
+    /** Decodes a proof without verifying it, or returns empty for invalid bytes. */
     public static Optional<EquivocationProof> decode(ByteString bytes) {
         return CODEC.tryDecode(bytes);
     }

@@ -10,8 +10,8 @@ import org.kingcobra.fusion.service.FusionState.SensorKey;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
 /**
- * What is known about each sensor of each channel: its {@link SensorRecord}, and the newest evidence of each kind against it. Some 300
- * bytes a piece, so that the number of sensors bounds it.
+ * Stores the {@link SensorRecord} of each sensor of each channel, and the newest evidence of each kind against it. A
+ * piece of evidence takes about 300 bytes, so the number of sensors bounds the book.
  */
 final class EvidenceBook {
     private final ServiceMap<SensorKey, SensorRecord> records;
@@ -30,7 +30,7 @@ final class EvidenceBook {
         records.put(sensor, record);
     }
 
-    /** Keeps the evidence and accuses. */
+    /** Stores the evidence, and emits the accusation. */
     void accuse(Channel channel, SensorKey sensor, SensorEvidence found, Invocation call) {
         evidence.put(new Key(sensor, found.kind()), found);
         call.emit(new SensorAccused(
@@ -51,7 +51,7 @@ final class EvidenceBook {
                 .toList();
     }
 
-    /** For a sensor that leaves its channel. Services that heard its accusations keep them. */
+    /** Forgets a sensor that leaves its channel. Services that received its accusations keep them. */
     void forget(SensorKey sensor) {
         for (AccusationKind kind : AccusationKind.values()) {
             evidence.remove(new Key(sensor, kind));
@@ -59,6 +59,6 @@ final class EvidenceBook {
         records.remove(sensor);
     }
 
-    /** The place of the newest evidence of one kind against one sensor. */
+    /** The key of the newest evidence of one kind against one sensor. */
     private record Key(SensorKey sensor, AccusationKind kind) {}
 }

@@ -31,9 +31,9 @@ import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /**
- * The fusion service as one identity of a group sees it. Each method returns at once, and its future completes as that of
- * {@link Client#submit} does. A refusal is an {@link Answer} with a {@link FusionStatus}. Questions are linearizable reads.
- * An argument beyond the limits in {@link FusionRequests} throws an {@link IllegalArgumentException}.
+ * One identity's access to the fusion service. Each method returns at once, and its future completes as that of
+ * {@link Client#submit} does. A refusal is an {@link Answer} with a {@link FusionStatus}. Queries are linearizable
+ * reads. An argument beyond the limits in {@link FusionRequests} throws an {@link IllegalArgumentException}.
  */
 public final class FusionClient {
     private final Client client;
@@ -57,17 +57,18 @@ public final class FusionClient {
         return client.submit(new DeleteChannel(channel));
     }
 
+    /** Reads the current configuration of a channel, which a sensor needs to submit readings. */
     public CompletableFuture<Answer<FusionConfig>> config(String channel) {
         return client.submit(new GetChannel(channel));
     }
 
     /**
-     * Submits readings of the sensor that this identity is, all in one operation. The first reading for a round stands. Another one is
-     * refused, and this is not held against the sensor, so a program that starts anew may measure a round again. If the channel has other
-     * rules by now, the answer is {@link FusionStatus#SIGNED_UNDER_OTHER_RULES}: ask for its {@link #config}, and submit what the sensor
-     * reads under that.
+     * Submits readings of the sensor that this identity is, all in one operation. The first reading for a round stands.
+     * Another one is refused, and this is not held against the sensor, so a restarted program may measure a round
+     * again. If the channel has other rules by now, the answer is {@link FusionStatus#SIGNED_UNDER_OTHER_RULES}: ask
+     * for its {@link #config}, and submit a reading under the new rules.
      *
-     * <p>The answer has a status for each reading, so look at them: one may be {@link FusionStatus#BEYOND_THE_LIMITS} or
+     * <p>The answer has a status for each reading, so check them: one may be {@link FusionStatus#BEYOND_THE_LIMITS} or
      * {@link FusionStatus#ROUND_CLOSED}. If no reading has any effect, the command is refused with the gravest status.
      *
      * @param readings 1 to {@link FusionRequests#ROUNDS_PER_COMMAND_MAX}
@@ -82,12 +83,13 @@ public final class FusionClient {
     }
 
     /**
-     * Submits a reading, and signs to one receiver the reading of the sensor that counts in the order for that round. This is an earlier one
-     * if the sensor has submitted one, also before a restart or from another device. So no receiver ever holds a proof against an honest
-     * sensor. The receiver need not wait until the round closes.
+     * Submits a reading, and signs to one receiver the reading of the sensor that counts in the group for that round.
+     * This is an earlier one if the sensor has submitted one, also before a restart or from another device. So no
+     * receiver ever holds a proof against an honest sensor. The receiver need not wait until the round closes.
      *
-     * <p>The answer has no value, and nothing is signed, if no reading of the sensor counts. Its status says why, such as
-     * {@link FusionStatus#ROUND_CLOSED}, {@link FusionStatus#SIGNED_UNDER_OTHER_RULES} or {@link FusionStatus#BEYOND_THE_LIMITS}.
+     * <p>The answer has no value, and nothing is signed, if no reading of the sensor counts. Its status says why, such
+     * as {@link FusionStatus#ROUND_CLOSED}, {@link FusionStatus#SIGNED_UNDER_OTHER_RULES} or
+     * {@link FusionStatus#BEYOND_THE_LIMITS}.
      *
      * @param sensor the identity of this client
      * @param group {@link org.kingcobra.bft.model.Genesis#groupId()}
@@ -112,8 +114,9 @@ public final class FusionClient {
     }
 
     /**
-     * Asks whether a sensor sent the order what it signed to this identity; if not, the sensor is accused with proof. {@link Answer#isDone()}
-     * says so; {@link FusionStatus#READINGS_AGREE} is the answer about an honest sensor.
+     * Shows the group a reading that a sensor signed to this identity. If another reading counts in the group, the
+     * sensor is accused with proof, and the answer is done. For an honest sensor, the answer is
+     * {@link FusionStatus#READINGS_AGREE}.
      */
     public CompletableFuture<Answer<Done>> show(SignedReading reading) {
         return client.submit(new ShowReading(reading));
@@ -139,7 +142,7 @@ public final class FusionClient {
         return client.submit(new GetRound(channel, round));
     }
 
-    /** What is known about a sensor, and the newest evidence against it. */
+    /** The record of a sensor, and the newest evidence against it. */
     public CompletableFuture<Answer<SensorFile>> evidence(String channel, ClientId sensor) {
         return client.submit(new GetEvidence(channel, sensor));
     }
@@ -160,8 +163,8 @@ public final class FusionClient {
     }
 
     /**
-     * Reports the name of each channel of this identity that the service removes, since it was not used for long or made room for somebody with
-     * more at stake.
+     * Subscribes to the removal of this identity's channels, by name. The service removes a channel that was idle for
+     * too long, or that a client with more at stake has displaced.
      */
     public Client.Subscription onRemovals(Consumer<String> listener) {
         return client.on(

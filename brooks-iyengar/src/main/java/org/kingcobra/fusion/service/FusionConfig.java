@@ -9,10 +9,10 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 
 /**
- * A channel in one epoch. Sensors sign its {@link #digest()} with their readings, so a reading is judged by the rules that it was signed
- * under, or not at all.
+ * A channel in one epoch. Sensors sign its {@link #digest()} with their readings, so a reading is judged by the rules
+ * that it was signed under, or not at all.
  *
- * @param epoch one for each configuration that any channel of the group ever had, ascending from {@link #FIRST_EPOCH}
+ * @param epoch unique among all configurations of all channels of the group, ascending from {@link #FIRST_EPOCH}
  */
 public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRules rules) {
     public static final long FIRST_EPOCH = 1;
@@ -24,11 +24,14 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
         checkArgument(epoch >= FIRST_EPOCH, "expected an epoch from %s, got %s", FIRST_EPOCH, epoch);
     }
 
-    /** What {@link FusionService} makes of the first command to create a channel; later ones get later epochs. */
+    /**
+     * The configuration that the group's first {@code CreateChannel} command gives. Later commands get later epochs.
+     */
     public static FusionConfig first(String channel, ClientId owner, ChannelRules rules) {
         return new FusionConfig(channel, owner, FIRST_EPOCH, rules);
     }
 
+    /** The SHA-256 of this configuration, which identifies it in a submission. */
     public Digest digest() {
         return Digest.hasher()
                 .addSized(DOMAIN)
@@ -36,6 +39,7 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
                 .digest();
     }
 
+    /** The sensor with this index, from 0. */
     public Sensor sensor(int index) {
         return rules.sensors().get(index);
     }

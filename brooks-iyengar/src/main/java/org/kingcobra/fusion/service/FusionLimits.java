@@ -2,15 +2,15 @@ package org.kingcobra.fusion.service;
 
 import org.kingcobra.bft.state.Leases;
 
-/** What bounds everything that grows in the service's state, and what commands cost. docs/costs.md adds it up. */
+/** The limits of the service's state, and the costs of its commands. docs/costs.md gives the totals. */
 final class FusionLimits {
     private FusionLimits() {}
 
     private static final long DAY_MICROS = 86_400_000_000L;
 
     /**
-     * Places for channels: 256 in all, 32 an owner. A channel that nobody uses for 30 days lapses; after one day without use its place may
-     * go to another owner with as much at stake.
+     * At most 256 channels, and 32 for each owner. A channel lapses after 30 days without use. After one day without
+     * use, an owner with as much at stake may displace it.
      */
     static final Leases.Terms CHANNEL_LEASES = new Leases.Terms(256, 32, 30 * DAY_MICROS, DAY_MICROS);
 
@@ -18,15 +18,15 @@ final class FusionLimits {
     static final int NAME_LENGTH_MAX = 64;
     static final int UNIT_LENGTH_MAX = 32;
 
-    /** Powers of ten that a long can hold. */
+    /** The largest power of ten in a {@code long}. */
     static final int SCALE_MAX = 18;
 
     static final long ROUND_MAX = 1L << 62;
 
-    /** A week: a round that waits for its last sensors longer than that is of no use, and it must end before its channel lapses. */
+    /** The longest deadline, a week. A round must end before its channel lapses. */
     static final long DEADLINE_MICROS_MAX = 7 * DAY_MICROS;
 
-    /** Readings that the open rounds of one channel hold at most. One command can close them all. */
+    /** The most readings in the open rounds of one channel. One command can close them all. */
     static final int OPEN_READINGS_PER_CHANNEL = 4_096;
 
     static final int OPEN_ROUNDS_MAX = 256;
@@ -42,22 +42,22 @@ final class FusionLimits {
 
     // Steps of work beside the changes of state, as CommandCostsIT measures them.
 
-    /** To digest, index and copy the rules of a channel, beside its sensors. */
+    /** The cost of hashing, indexing and copying the rules of a channel, without its sensors. */
     static final int CHANNEL_STEPS = 3_000;
 
-    /** The same for one sensor. */
+    /** The same cost for each sensor. */
     static final int RULE_STEPS = 120;
 
-    /** To look up one reading or round that a command names. */
+    /** The cost of looking up one reading or round of a command. */
     static final int LOOK_UP_STEPS = 200;
 
-    /** To fuse or encode one reading of a round. */
+    /** The cost of fusing or encoding one reading of a round. */
     static final int READING_STEPS = 50;
 
-    /** To encode and publish a round, or to answer with a record, beside its readings. */
+    /** The cost of encoding and publishing a round, or of answering with a record, without the readings. */
     static final int ANSWER_STEPS = 1_000;
 
-    /** To check a signature. */
+    /** The cost of verifying a signature. */
     static final int SIGNATURE_STEPS = 10_000;
 
     /** How many rounds, from the first that is not closed, take readings; fewer where there are many sensors. */
@@ -65,17 +65,20 @@ final class FusionLimits {
         return Math.min(OPEN_ROUNDS_MAX, OPEN_READINGS_PER_CHANNEL / sensors);
     }
 
-    /** How many results are kept, beside those of rounds that may still be open: the more sensors, the longer each may be. */
+    /**
+     * How many results are kept beside those of rounds that may still be open. Results with more sensors are larger, so
+     * fewer are kept.
+     */
     static int keptResultsMax(int sensors) {
         return 2 * openRoundsMax(sensors);
     }
 
-    /** To make and keep a whole configuration. */
+    /** The cost of creating and storing a configuration. */
     static long ruleSteps(int sensors) {
         return CHANNEL_STEPS + (long) sensors * RULE_STEPS;
     }
 
-    /** To fuse a round and to encode it with its regions. */
+    /** The cost of fusing a round, and of encoding it with its regions. */
     static long roundSteps(int sensors) {
         return ANSWER_STEPS + (long) sensors * READING_STEPS;
     }

@@ -21,18 +21,21 @@ public final class FusionRequests {
 
     private FusionRequests() {}
 
+    /** Creates a channel that the client owns. */
     public record CreateChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {
         public CreateChannel {
             LegalNames.check(channel);
         }
     }
 
+    /** Starts the next epoch of a channel of the client. Open rounds lose their readings. */
     public record ReconfigureChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {}
 
+    /** Deletes a channel of the client, with its rounds and records. */
     public record DeleteChannel(String channel) implements Command<Done> {}
 
     /**
-     * The answer has one status for each reading.
+     * Submits readings of the client as a sensor. The answer has one status for each reading.
      *
      * @param rules the {@link FusionConfig#digest()} under which the sensor has measured
      */
@@ -42,19 +45,23 @@ public final class FusionRequests {
             checkCount(readings, "readings");
         }
 
+        /** Submits readings under this configuration. */
         public SubmitReadings(FusionConfig config, List<Reading> readings) {
             this(config.channel(), config.digest(), readings);
         }
     }
 
+    /** Accuses a sensor if it signed this reading to the client, while another one counts in the group. */
     public record ShowReading(SignedReading told) implements Command<Done> {}
 
+    /** Closes rounds of a channel of the client, and answers with their results without regions. */
     public record CloseRounds(String channel, List<Long> rounds) implements Command<List<RoundAnswer>> {
         public CloseRounds {
             checkCount(rounds, "rounds");
         }
     }
 
+    /** Reads the current configuration of a channel. */
     public record GetChannel(String channel) implements Query<FusionConfig> {}
 
     /** Reads one result with its regions. */
@@ -71,6 +78,7 @@ public final class FusionRequests {
     /** Reads the reading of a sensor that counts in a round, under the rules with this digest. That answer never changes. */
     public record GetReading(String channel, Digest rules, ClientId sensor, long round) implements Query<Reading> {}
 
+    /** Reads the record of a sensor, and the newest evidence against it. */
     public record GetEvidence(String channel, ClientId sensor) implements Query<SensorFile> {}
 
     /** Reads the names of all channels, in ascending order. */

@@ -26,13 +26,16 @@ import org.kingcobra.fusion.service.FusionState.SensorKey;
 import org.kingcobra.fusion.service.Rounds.Deadline;
 
 /**
- * Fuses the readings of sensors in rounds, on the group's one order. Every replica sees one reading for each sensor and round, so a sensor
- * that tells different receivers different things gains nothing. Publishes every {@link ClosedRound} on {@link #topic}, with what the owner
- * of the channel should look at. Accuses a sensor ({@link SensorAccused}) of nothing but telling a receiver something else than the order,
- * and of breaking its contract over several rounds. The latter is an alarm, during which the sensor counts as silent ({@link ContractScore}).
+ * The replicated service that fuses the readings of sensors in rounds. Every replica sees the same reading for each
+ * sensor and round, so a sensor gains nothing by sending different values to different receivers. Each
+ * {@link ClosedRound} is published on {@link #topic}.
  *
- * <p>A reading belongs to the client whose command submits it, also through another service or a timer. No evidence rests on
- * the envelope of a reading: see {@link EquivocationProof}. {@link FusionRequests} lists the requests.
+ * <p>The service emits {@link SensorAccused} for two offences only. One is signing a reading to a receiver that differs
+ * from the ordered one. The other is breaking the sensor's contract over several rounds, which raises an alarm. An
+ * alarmed sensor counts as silent ({@link ContractScore}).
+ *
+ * <p>A reading belongs to the client whose command submits it, also through another service or a timer. No evidence
+ * depends on the envelope of a reading: see {@link EquivocationProof}. {@link FusionRequests} lists the requests.
  */
 public final class FusionService {
     /** The most sensors of one channel. */
@@ -40,6 +43,8 @@ public final class FusionService {
 
     public static final int TAG = 3;
     public static final String NAME = "fusion";
+
+    /** The mount of the service, which needs no configuration. */
     public static final Mount MOUNT = Services.mount(TAG, NAME, FusionService::new);
 
     private final FusionState state;
@@ -73,12 +78,12 @@ public final class FusionService {
         service.event(ChannelRemoved.class);
     }
 
-    /** Where the closed rounds of a channel are published. */
+    /** The topic on which the closed rounds of a channel are published. */
     public static String topic(String channel) {
         return NamedRequest.topic(ClosedRound.class, channel);
     }
 
-    /** The channel as it is now. */
+    /** The current configuration of a channel, or empty if it does not exist. */
     public Optional<FusionConfig> config(String channel) {
         return state.channels.get(channel).map(Channel::config);
     }
@@ -88,7 +93,7 @@ public final class FusionService {
         return state.results.get(new RoundKey(channel, round)).map(kept -> kept.whole(state.scratch));
     }
 
-    /** What is known about a sensor of a channel; all zero for one that never took part. */
+    /** The record of a sensor in a channel. All its counts are 0 if the sensor never took part. */
     public SensorRecord record(String channel, ClientId sensor) {
         return state.book.record(new SensorKey(channel, sensor));
     }
@@ -98,7 +103,7 @@ public final class FusionService {
         return state.book.evidence(new SensorKey(channel, sensor));
     }
 
-    /** How many rounds of a channel with so many sensors can be open together, from the first that is not closed. */
+    /** How many rounds of a channel with this many sensors can be open together, from the first that is not closed. */
     public static int openRoundsMax(int sensors) {
         return FusionLimits.openRoundsMax(sensors);
     }

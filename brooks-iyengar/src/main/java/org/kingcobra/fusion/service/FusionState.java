@@ -15,7 +15,7 @@ import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.fusion.FusionScratch;
 import org.kingcobra.fusion.service.FusionRequests.ChannelRemoved;
 
-/** All that the service remembers: configurations, open rounds, kept results and the evidence book. */
+/** The state of the service: configurations, open rounds, kept results and the evidence book. */
 final class FusionState {
     record RoundKey(String channel, long round) {}
 
@@ -42,7 +42,7 @@ final class FusionState {
     }
 
     /**
-     * How far a channel has come.
+     * The progress of a channel.
      *
      * @param nextRound the lowest round that is neither closed nor skipped
      * @param keptRounds how many results of the channel are kept
@@ -57,7 +57,7 @@ final class FusionState {
     final ServiceMap<ReadingKey, KeptReading> readings;
     final ServiceMap<RoundKey, KeptRound> results;
     final EvidenceBook book;
-    /** A workspace; holds nothing between two rounds. */
+    /** A workspace, which holds no state between two rounds. */
     final FusionScratch scratch = new FusionScratch(FusionLimits.SENSORS_PER_CHANNEL_MAX);
 
     private final ServiceMap<String, Progress> progress;
@@ -131,7 +131,7 @@ final class FusionState {
                 : FusionStatus.ACCEPTED;
     }
 
-    /** Skips the rounds below the channel's first one for ever. */
+    /** Permanently skips the rounds below the channel's first one. */
     void skipToFirstRound(Channel channel) {
         progress.update(
                 channel.name(),

@@ -17,34 +17,40 @@ public enum FusionStatus {
     NOT_THE_OWNER,
     /** The owner has as many channels as one may have: delete one. */
     TOO_MANY_CHANNELS,
-    /** All places are taken by owners who have no less at stake. */
+    /** The table of channels is full, and this client cannot displace any owner. */
     NO_PLACE_FOR_A_CHANNEL,
 
     // A submission as a whole. Neither is held against the sensor.
+    /** The key is not a sensor of this channel. */
     UNKNOWN_SENSOR,
     /** The channel has other rules than those that the reading was signed under: ask for them, and sign again. */
     SIGNED_UNDER_OTHER_RULES,
 
     // One reading, or one round to be closed, in ascending gravity.
     ROUND_CLOSED,
+    /** The round is beyond the {@link ChannelRules#openRoundsMax} rounds that take readings now. */
     ROUND_TOO_FAR_AHEAD,
-    /** The same interval again: no effect. */
+    /** The sensor has already submitted this interval. The repetition has no effect. */
     DUPLICATE,
     /** The interval breaks the channel's limits. It is the sensor's reading for the round, and does not count. */
     BEYOND_THE_LIMITS,
-    /** The sensor reported something else for this round before. That stands, and this has no effect. */
+    /** The sensor has already submitted another interval for this round. The first one stands. */
     FIRST_READING_STANDS,
 
     // Queries.
     ROUND_STILL_OPEN,
-    /** Closed so long ago that its result is no longer kept, or skipped by a reconfiguration. */
+    /** The round's result is no longer kept, or a reconfiguration has skipped the round. */
     ROUND_FORGOTTEN,
 
     // Readings that a sensor signed to a receiver.
+    /** Only the receiver of a signed reading may show it. */
     SIGNED_TO_SOMEBODY_ELSE,
-    /** No reading of the sensor counts in the order for that round, or it is no longer kept. Show the reading again once one does. */
+    /**
+     * No reading of the sensor counts in the group for that round, or it is no longer kept. Show the reading again once
+     * one does.
+     */
     NOTHING_TO_COMPARE,
-    /** The sensor told the order the same. */
+    /** The signed reading equals the one that counts in the group. */
     READINGS_AGREE,
     SIGNATURE_DOES_NOT_VERIFY;
 

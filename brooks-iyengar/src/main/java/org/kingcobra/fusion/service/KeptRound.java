@@ -14,12 +14,13 @@ import org.kingcobra.fusion.FusionScratch;
 import org.kingcobra.fusion.SensorReport;
 
 /**
- * A closed round as it is kept: its regions, which may be many, are left out and follow from the readings. The readings are also what
- * {@link SignedReading}s are compared with.
+ * A closed round as it is stored. Its regions can be numerous, so they are recomputed from the readings. A
+ * {@link SignedReading} is also compared with these readings.
  *
- * @param round without regions
+ * @param round the round without its regions
  * @param sensors how many the channel had
- * @param readings those within the limits, by ascending index of their sensor. Those of alarmed sensors are kept for comparison too
+ * @param readings those within the limits, by ascending index of their sensor. Those of alarmed sensors are kept for
+ *     comparison too
  */
 record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
     record Counted(int sensor, long lo, long hi) {}
@@ -45,7 +46,7 @@ record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
                 : Optional.of(new Reading(round.round(), readings.get(at).lo, readings.get(at).hi));
     }
 
-    /** With its regions, which are found anew. */
+    /** The round with its regions, which are recomputed. */
     ClosedRound whole(FusionScratch scratch) {
         if (!(round.result() instanceof Fused fused)) {
             return round;

@@ -5,7 +5,7 @@ import static org.kingcobra.fusion.service.FusionLimits.NAME_LENGTH_MAX;
 
 import com.google.common.base.CharMatcher;
 
-/** Names that can stand in a line of text, a topic or a table without quoting. */
+/** Checks that a name can appear in a line of text, a topic or a table without quoting. */
 final class LegalNames {
     private static final CharMatcher ALLOWED = CharMatcher.inRange('A', 'Z')
             .or(CharMatcher.inRange('a', 'z'))

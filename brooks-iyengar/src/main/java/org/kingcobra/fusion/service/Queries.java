@@ -14,7 +14,7 @@ import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionRequests.SensorFile;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
 
-/** Answers about channels, rounds and evidence. */
+/** Answers the queries about channels, rounds and evidence. */
 final class Queries {
     private final FusionState state;
 

@@ -1,4 +1,7 @@
 package org.kingcobra.fusion.service;
 
-/** What a sensor reports for one round, in whole units of the channel; the service checks it. */
+/**
+ * A sensor's interval {@code [lo, hi]} for one round, in whole units of the channel. The service checks it against the
+ * channel's limits.
+ */
 public record Reading(long round, long lo, long hi) {}

@@ -18,9 +18,9 @@ import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /**
- * Takes readings in. The first reading of a sensor for a round stands; another one is refused, and it is not held against the
- * sensor: a program that starts anew may measure again, and nobody was deceived. A receiver who was told something else than the order
- * was deceived, and {@link #show} is for that receiver.
+ * Accepts readings. A sensor's first reading for a round stands. A second one is refused without an accusation, because
+ * a restarted program may measure again, and nobody was deceived. A receiver that got another reading than the group
+ * was deceived, and can prove it through {@link #show}.
  */
 final class Readings {
     /** Envelopes are read again at this many bytes a step. */
@@ -91,7 +91,7 @@ final class Readings {
                 .orElseThrow(() -> new RefusedException(FusionStatus.NOTHING_TO_COMPARE));
     }
 
-    /** Accuses a sensor if it signed another reading to the client than the one that counts in the order. */
+    /** Accuses a sensor if it signed another reading to the client than the one that counts in the group. */
     void show(ShowReading show, Invocation call) {
         SignedReading told = show.told();
         long round = told.reading().round();

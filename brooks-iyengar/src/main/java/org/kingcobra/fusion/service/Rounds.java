@@ -20,7 +20,9 @@ import org.kingcobra.fusion.service.FusionState.OpenRound;
 import org.kingcobra.fusion.service.FusionState.RoundKey;
 import org.kingcobra.fusion.service.KeptRound.Counted;
 
-/** The rounds of one channel within one command or timer. They close by order of the owner, when complete, or when due. */
+/**
+ * The rounds of one channel within one command or timer. They close on the owner's command, when complete, or when due.
+ */
 final class Rounds {
     /**
      * The timer of a round.
@@ -105,7 +107,7 @@ final class Rounds {
         state.rounds.get(key).ifPresent(open -> startDeadline(key, open.reported(), delayMicros));
     }
 
-    /** Fuses an open round, readings or not. Returns its result without regions. */
+    /** Fuses an open round, even one without readings. Returns its result without regions. */
     private ClosedRound close(long round) {
         check(state.statusOf(channel, round) == FusionStatus.ACCEPTED, "%s is not open", channel.round(round));
         state.service.spend(FusionLimits.roundSteps(channel.sensorCount()));

@@ -9,9 +9,11 @@ import org.kingcobra.bft.EvidenceClass;
  * @param bytes an encoded {@link EquivocationProof} or {@link ContractEvidence}, as the kind says
  */
 public record SensorEvidence(AccusationKind kind, long round, ByteString bytes) {
-    /** What a sensor is accused of, and how far the evidence carries (FUSION 7). Nothing else is held against a sensor. */
+    /** The offence of a sensor, with the strength of its evidence (FUSION 7). There are no other offences. */
     public enum AccusationKind {
-        /** The sensor signed one reading to a receiver and sent the order another: {@link EquivocationProof}. */
+        /**
+         * The sensor signed one reading to a receiver and submitted another to the group: {@link EquivocationProof}.
+         */
         EQUIVOCATION(EvidenceClass.PROOF),
         /** An alarm: readings miss the others more often than chance explains ({@link ContractScore}, {@link ContractEvidence}). */
         BROKEN_CONTRACT(EvidenceClass.STATISTICAL);

@@ -2,19 +2,19 @@ package org.kingcobra.fusion.service;
 
 import org.kingcobra.fusion.DriftCusum;
 
-/** What a channel knows about one sensor. None of the counts is made from two others. */
+/** The history of one sensor in one channel. No count is derived from the others. */
 public record SensorRecord(Counts counts, ContractScore contract, DriftCusum drift) {
     /**
-     * How often what happened.
+     * The counts of a sensor's rounds and offences.
      *
      * @param compared rounds in which its reading was compared with the others
      * @param omitted rounds that closed without a reading of it
      * @param refused rounds in which its reading broke the channel's limits and did not count
      * @param broken rounds in which its reading met none of the points on which the others agree
-     * @param alarms that the contract test has raised
-     * @param equivocations proofs that it told a receiver something else than the order
-     * @param informationPermilleSum of every round compared the width of the agreed bounds in thousandths of the reading's: close to 0 on
-     *     average for a sensor whose intervals are too wide to say anything
+     * @param alarms alarms that the contract test has raised
+     * @param equivocations proofs that it signed another reading to a receiver than the ordered one
+     * @param informationPermilleSum the sum, over all compared rounds, of the width of the agreed bounds in thousandths
+     *     of the reading's width. Its average is near 0 if the sensor's intervals are too wide to be useful
      */
     public record Counts(
             long compared,
@@ -52,7 +52,7 @@ public record SensorRecord(Counts counts, ContractScore contract, DriftCusum dri
         return new SensorRecord(counts.plus(more), contract, drift);
     }
 
-    /** With the same counts, and tests that have seen nothing yet. */
+    /** A copy with the same counts, and with both tests reset. */
     SensorRecord untested() {
         return new SensorRecord(counts, ContractScore.START, DriftCusum.start());
     }

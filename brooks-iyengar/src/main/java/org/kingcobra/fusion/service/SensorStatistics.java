@@ -79,7 +79,7 @@ final class SensorStatistics {
                 isTauExceeded || agreement == Outcome.NO_QUORUM);
     }
 
-    /** Leaves in the scratch what those who reported agree on; too few if tau is no less than half of them. */
+    /** Fuses the reported readings into the scratch. They are too few unless there are more than 2 tau. */
     private Outcome fuseReported(int reported, Collection<KeptReading> readings) {
         int tau = channel.rules().tau();
         if (FusionParameters.check(reported, tau) != FusionParameters.Status.LEGAL) {
@@ -104,7 +104,8 @@ final class SensorStatistics {
         Interval others = new Interval(scratch.boundLo(), scratch.boundHi());
         boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());
         ContractScore contract = before.contract().next(isBroken);
-        // the fault-tolerant interval moves no further than honest readings do; the published estimate can be dragged
+        // The fault-tolerant interval moves no further than honest readings do, while the published estimate can be
+        // dragged.
         Interval middle = new Interval(scratch.faultTolerantLo(), scratch.faultTolerantHi());
         records.set(
                 sensor,
@@ -148,7 +149,7 @@ final class SensorStatistics {
                 .toList();
     }
 
-    /** Keeps the records, and accuses once for each alarm that was raised. */
+    /** Stores the records, and accuses once for each alarm that was raised. */
     void end(Invocation call) {
         for (int sensor = 0; sensor < records.size(); sensor++) {
             book.setRecord(channel.key(sensor), records.get(sensor));

@@ -9,8 +9,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * A reading that a sensor signed to one receiver, outside the order: for receivers that cannot wait for the round to close. If the sensor
- * sends the order something else, the receiver shows this ({@link FusionClient#show}), and it is the sensor's own proof against it.
+ * A reading that a sensor signed directly to one receiver, which cannot wait for the round to close. If the sensor
+ * submits another reading to the group, the receiver can prove that with {@link FusionClient#show}.
  *
  * @param rules the digest of the configuration under which it was read
  */
@@ -25,8 +25,8 @@ public record SignedReading(
     }
 
     /**
-     * Signs any reading for the group with this id. If another one counts in the order, the receiver can prove it. A sensor's program
-     * calls {@link FusionClient#sign}, which asks the order first.
+     * Signs any reading for the group with this id. If another one counts in the group, the receiver can prove it. A
+     * sensor's program should call {@link FusionClient#sign}, which asks the group first.
      */
     public static SignedReading of(
             Identity sensor, Digest group, ClientId receiver, FusionConfig config, Reading reading) {
@@ -35,7 +35,7 @@ public record SignedReading(
                 sensor.id(), receiver, config.channel(), config.digest(), reading, sensor.sign(signed));
     }
 
-    /** Whether the sensor signed this for the group with this id. Pure: anybody can check it offline. */
+    /** Whether the sensor signed this for the group with this id. Anybody can verify this offline. */
     public boolean isSigned(Digest group, SignatureCheck signatures) {
         return signatures.verify(sensor, digest(group, sensor, receiver, rules, reading), signature);
     }
@@ -44,12 +44,12 @@ public record SignedReading(
         return CODEC.encode(this);
     }
 
-    /** Empty for bytes that are no signed reading. */
+    /** Decodes a reading without verifying its signature, or returns empty for invalid bytes. */
     public static Optional<SignedReading> decode(ByteString bytes) {
         return CODEC.tryDecode(bytes);
     }
 
-    /** The rules name the channel. */
+    /** The digest of the rules covers the channel's name. */
     private static Digest digest(Digest group, ClientId sensor, ClientId receiver, Digest rules, Reading reading) {
         return Digest.hasher()
                 .addSized(DOMAIN)

@@ -1,9 +1,9 @@
 /**
- * The replicated fusion service: channels of sensors, rounds of signed readings that close by ordered commands, classed
- * evidence against the sensors, and the client's side of it. May import {@code org.kingcobra.fusion} and
- * {@code org.kingcobra.bft}; no clock, thread, random source or file.
+ * The replicated fusion service and its client: channels of sensors, rounds of signed readings, and evidence against
+ * faulty sensors. The service uses no clock, thread, random source or file.
  *
- * <p>Open {@link org.kingcobra.fusion.service.FusionService} first, {@link org.kingcobra.fusion.service.FusionClient} to use it.
+ * <p>Clients start with {@link org.kingcobra.fusion.service.FusionClient}.
+ * {@link org.kingcobra.fusion.service.FusionService} is the service itself.
  */
 @NullMarked
 @Namespace("fusion")

@@ -69,7 +69,7 @@ class ChannelsTest {
     }
 
     @Test
-    void whoSignsTheCreationOwnsTheChannelInItsFirstEpoch() {
+    void theCreatorOwnsTheChannelInItsFirstEpoch() {
         Reply reply = create(ROOM, rules(4, 1));
         FusionConfig expected = FusionConfig.first(ROOM, OWNER.id(), rules(4, 1));
         assertEquals(expected, configOf(reply));
@@ -97,9 +97,9 @@ class ChannelsTest {
         assertTrue(create("channel-0", rules(1, 0)).isDone());
     }
 
-    /** Keys cost nothing, so many of them must not keep other owners out for ever. */
+    /** Keys cost nothing, so many of them must not keep other owners out permanently. */
     @Test
-    void whenAllPlacesAreTakenAChannelThatWasUnusedForADayMakesRoom() {
+    void aFullTableDisplacesAChannelThatWasUnusedForADay() {
         rig.harness.advanceTo(DAY_MICROS);
         for (int i = 0; i < FusionLimits.PLACES.places(); i++) {
             Identity owner = ServiceHarness.identity("owner " + i / FusionLimits.PLACES.placesPerOwner());

@@ -39,7 +39,10 @@ import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
-/** Decoding is total: whatever the bytes, a value or a reason, and a refusal without a trace. */
+/**
+ * Any bytes decode to a value or a reason, and a refusal changes no state. The harness rethrows, so a service that
+ * throws fails.
+ */
 class DecodingProperties {
     private final FusionRig rig = FusionRig.of(3, 1);
 
@@ -61,9 +64,9 @@ class DecodingProperties {
     }
 
     private void assertTotal(ByteString payload) {
-        for (var who : List.of(FusionRig.OWNER, sensor(1))) {
+        for (var sender : List.of(FusionRig.OWNER, sensor(1))) {
             Digest before = rig.root();
-            Reply reply = rig.execute(who, payload);
+            Reply reply = rig.execute(sender, payload);
             if (!reply.effective()) {
                 assertEquals(before, rig.root());
             }

@@ -28,7 +28,7 @@ import org.kingcobra.fusion.service.FusionRequests.SensorFile;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
-/** What is held against a sensor over time, and what is not. */
+/** The evidence that accumulates against a sensor, and the events that do not count against it. */
 class EvidenceTest {
     private static final long[] GOOD = interval(10, 20);
     private static final long[] OFF = interval(300, 310);
@@ -133,7 +133,7 @@ class EvidenceTest {
         assertEquals(3, rig.accused.get(0).round());
     }
 
-    /** Limits say what counts; only the truth says what is held against a sensor. */
+    /** Limits decide which readings count. Only the true value decides whether a sensor is at fault. */
     @Test
     void aSensorThatIsOffIsConvictedEvenWhereTheLimitsKeepItsReadingsOut() {
         rounds(0, 4, interval(5_000, 5_010));
@@ -184,7 +184,7 @@ class EvidenceTest {
     }
 
     @Test
-    void whatSpeaksAgainstASensorUnderOneTauIsNotAddedToWhatDoesUnderAnother() {
+    void evidenceUnderOneTauIsNotAddedToEvidenceUnderAnother() {
         rounds(0, 3, OFF);
         rig.reconfigure(rules(4, 0));
         rig.reconfigure(rules(4, 1));

@@ -29,8 +29,8 @@ class FusionClientTest {
     private final FusionClient owner = client(OWNER);
     private final FusionClient first = client(sensor(1));
 
-    private FusionClient client(Identity who) {
-        return rig.client(who);
+    private FusionClient client(Identity sender) {
+        return rig.client(sender);
     }
 
     @Test
@@ -90,7 +90,7 @@ class FusionClientTest {
     }
 
     @Test
-    void twoDevicesOfASensorTellTwoReceiversTheSame() {
+    void twoDevicesOfASensorSignTheSameReadingToTwoReceivers() {
         FusionConfig config = owner.create(ROOM, rules(1, 0)).join().value().orElseThrow();
         FusionClient one = started();
         FusionClient other = started();
@@ -147,7 +147,7 @@ class FusionClientTest {
     }
 
     @Test
-    void anOwnerHearsWhichChannelMadeRoomForAnother() {
+    void anOwnerIsNotifiedOfADisplacedChannel() {
         rig.harness.advanceTo(1);
         owner.create("attic", rules(1, 0)).join();
         for (int i = 1; i < FusionLimits.PLACES.places(); i++) {
@@ -171,7 +171,7 @@ class FusionClientTest {
     }
 
     @Test
-    void questionsAreReadsAndAddNothingToTheOrder() {
+    void queriesAreReadsAndAreNotOrdered() {
         owner.create(ROOM, rules(1, 0)).join().orThrow();
         owner.close(ROOM, List.of(0L)).join().orThrow();
         long sequence = rig.harness.sequence();

@@ -108,16 +108,16 @@ final class FusionRig {
         return config;
     }
 
-    Reply execute(Identity who, ByteString payload) {
-        return harness.execute(who, NamedRequest.TAG, payload);
+    Reply execute(Identity sender, ByteString payload) {
+        return harness.execute(sender, NamedRequest.TAG, payload);
     }
 
-    Reply execute(Identity who, Request<?> request) {
-        return execute(who, NamedRequest.payloadOf(request));
+    Reply execute(Identity sender, Request<?> request) {
+        return execute(sender, NamedRequest.payloadOf(request));
     }
 
-    FusionClient client(Identity who) {
-        return new FusionClient(harness.client(who));
+    FusionClient client(Identity sender) {
+        return new FusionClient(harness.client(sender));
     }
 
     static FusionConfig configOf(Reply reply) {
@@ -169,13 +169,13 @@ final class FusionRig {
         }
     }
 
-    /** What a sensor signs to a receiver, outside the order. */
+    /** A reading that a sensor signs directly to a receiver. */
     SignedReading told(int sensor, Identity receiver, Reading reading) {
         return SignedReading.of(sensor(sensor), ServiceHarness.groupId(), receiver.id(), config, reading);
     }
 
-    Reply show(Identity who, SignedReading reading) {
-        return execute(who, new ShowReading(reading));
+    Reply show(Identity sender, SignedReading reading) {
+        return execute(sender, new ShowReading(reading));
     }
 
     Reply close(Long... rounds) {

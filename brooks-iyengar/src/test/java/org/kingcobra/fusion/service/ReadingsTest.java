@@ -156,7 +156,7 @@ class ReadingsTest {
     }
 
     @Test
-    void manyReadingsInOneCommandAreJudgedEachForItself() {
+    void manyReadingsInOneCommandAreJudgedIndependently() {
         rig.submit(1, 3, 10, 20);
         rig.close(0L);
         Reply reply = rig.submit(

@@ -12,8 +12,8 @@ import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.SensorReport;
 
 /**
- * What receivers make of a round when each fuses what it was told itself, without an order: a two-faced sensor tells each of
- * them something else, and they disagree (MISSION 3.9). Shows what {@link FusionService} is for; not part of it.
+ * The results of receivers that each fuse their own copy of a round, without a total order. A two-faced sensor sends
+ * each of them another reading, so they disagree. {@link FusionService} prevents this.
  */
 final class ReceiverViews {
     private final FusionParameters parameters;
@@ -25,7 +25,7 @@ final class ReceiverViews {
         this.estimator = estimator;
     }
 
-    /** Adds a receiver, by what each sensor told it. */
+    /** Adds a receiver, with the report that it got from each sensor. */
     ReceiverViews add(List<SensorReport> told) {
         checkArgument(
                 told.size() == parameters.sensors(),

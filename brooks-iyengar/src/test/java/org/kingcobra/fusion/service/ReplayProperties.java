@@ -28,7 +28,7 @@ import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 class ReplayProperties {
     private static final int ROUNDS = 3;
 
-    /** What one sensor sends in one operation. */
+    /** The readings of one sensor in one operation. */
     record Sending(int sensor, List<Reading> readings) {}
 
     record Scenario(int sensors, int tau, Estimator estimator, List<List<Sending>> phases, long shuffle) {}
@@ -133,7 +133,7 @@ class ReplayProperties {
     }
 
     @Property(tries = 30)
-    void aReplicaRestoredInMidRoundGoesOnAsTheOthers(@ForAll("scenarios") Scenario scenario) {
+    void aReplicaRestoredInMidRoundContinuesLikeTheOthers(@ForAll("scenarios") Scenario scenario) {
         FusionRig original = rig(scenario);
         send(original, scenario.phases.get(0));
         FusionRig restored = original.restored();

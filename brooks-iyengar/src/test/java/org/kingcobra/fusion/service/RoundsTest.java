@@ -146,7 +146,7 @@ class RoundsTest {
     }
 
     @Test
-    void aRoundClosesByItselfWhenEverySensorHasReportedLiarsAmongThem() {
+    void aRoundClosesByItselfWhenEverySensorHasReportedIncludingFaultyOnes() {
         FusionRig rig = FusionRig.of(rules(3, 1).with(CloseRule.WHEN_COMPLETE));
         rig.submit(1, 0, 1, 5);
         rig.submit(2, 0, 5, 1);
@@ -156,7 +156,7 @@ class RoundsTest {
     }
 
     @Test
-    void aDeadlineRunsFromTheFirstReportThatLiarsCannotHaveMadeAlone() {
+    void aDeadlineRunsFromTheFirstReportThatFaultySensorsCannotHaveMadeAlone() {
         FusionRig rig = FusionRig.of(rules(4, 1).with(CloseRule.completeOrAfter(SECOND_MICROS)));
         rig.harness.advanceTo(100 * SECOND_MICROS);
         rig.submit(1, 0, 1, 5);
@@ -288,7 +288,10 @@ class RoundsTest {
         assertEquals(50, rig.fused(0).present());
     }
 
-    /** The dearest shapes of a window: most rounds, and most sensors. Every reading differs, and some sensors are off. */
+    /**
+     * The most expensive shapes of a window: most rounds, and most sensors. Every reading differs, and some sensors are
+     * off.
+     */
     @ParameterizedTest
     @ValueSource(ints = {16, FusionLimits.SENSORS_PER_CHANNEL_MAX})
     @Tag("full")

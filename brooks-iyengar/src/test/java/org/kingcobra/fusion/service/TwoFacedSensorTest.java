@@ -24,13 +24,13 @@ import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.SensorReport;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
-/** The five processors (MISSION 3.9): S5 tells each receiver what suits it. Readings in tenths, FUSION 6. */
+/** The five processors of FUSION 6: S5 sends each receiver another reading. Readings are in tenths. */
 class TwoFacedSensorTest {
     private static final long[][] HONEST = {
         interval(27, 67), interval(0, 32), interval(15, 45), interval(8, 28),
     };
 
-    /** What S5, always 1.6 to both sides, tells S1 to S4. */
+    /** The readings that S5 sends to S1 to S4, each with a half-width of 1.6. */
     private static final long[][] LIES = {interval(14, 46), interval(-6, 26), interval(26, 58), interval(9, 41)};
 
     private static List<SensorReport> view(long[] lie) {
@@ -43,7 +43,7 @@ class TwoFacedSensorTest {
     }
 
     @Test
-    void receiversThatFuseWhatTheyWereToldDisagree() {
+    void receiversThatFuseDirectReadingsDisagree() {
         ReceiverViews views = new ReceiverViews(new FusionParameters(5, 1), Estimator.BI_MIDPOINT);
         for (long[] lie : LIES) {
             views.add(view(lie));
@@ -54,7 +54,7 @@ class TwoFacedSensorTest {
     }
 
     @Test
-    void receiversThatFuseOrderedReadingsDisagreeByExactlyNothing() {
+    void receiversThatFuseOrderedReadingsAgreeExactly() {
         List<FusionRig> replicas =
                 List.of(FusionRig.of(5, 1), FusionRig.of(5, 1), FusionRig.of(5, 1), FusionRig.of(5, 1));
         ReceiverViews views = new ReceiverViews(new FusionParameters(5, 1), Estimator.BI_MIDPOINT);
@@ -73,7 +73,7 @@ class TwoFacedSensorTest {
     }
 
     @Test
-    void aReceiverWhoWasToldSomethingElseThanTheOrderProvesIt() {
+    void aReceiverProvesThatItsReadingDiffersFromTheOrderedOne() {
         FusionRig rig = FusionRig.of(5, 1);
         SignedReading told = rig.told(5, STRANGER, new Reading(0, LIES[2][0], LIES[2][1]));
         assertTrue(rig.show(STRANGER, told).is(FusionStatus.NOTHING_TO_COMPARE));
@@ -107,7 +107,7 @@ class TwoFacedSensorTest {
         assertFalse(proof.isAgainst(told.sensor(), Digest.ZERO, Ed25519.fastest()));
     }
 
-    /** A program that starts anew may tell the order two things. A receiver who was told either has not been deceived by the refused one. */
+    /** A restarted program may submit two readings to the group. The refused one has deceived no receiver. */
     @Test
     void aReadingThatTheOrderRefusedContradictsNobody() {
         FusionRig rig = FusionRig.of(5, 1);
@@ -145,16 +145,16 @@ class TwoFacedSensorTest {
                 told.sensor(), told.receiver(), told.channel(), told.rules(), reading, told.signature());
     }
 
-    private static void assertRefused(FusionRig rig, FusionStatus expected, Identity who, SignedReading reading) {
+    private static void assertRefused(FusionRig rig, FusionStatus expected, Identity sender, SignedReading reading) {
         Digest before = rig.root();
-        Reply reply = rig.show(who, reading);
+        Reply reply = rig.show(sender, reading);
         assertTrue(reply.is(expected), () -> "expected " + expected + ", got " + reply);
         assertEquals(before, rig.root());
     }
 
     @Test
-    void aLiarWhoIsHeardOnceIsTheSameForAll() {
-        // only one of the faces reaches the order: nobody can say that it lies, and nobody disagrees
+    void aFaultySensorWithOneOrderedReadingLooksTheSameToAll() {
+        // Only one of the readings reaches the group, so there is no proof and no disagreement.
         FusionRig one = FusionRig.of(5, 1);
         FusionRig other = FusionRig.of(5, 1);
         for (FusionRig replica : List.of(one, other)) {

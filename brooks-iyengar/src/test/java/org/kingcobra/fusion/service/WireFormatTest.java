@@ -31,7 +31,7 @@ import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /**
- * What each command is on the wire. A difference breaks every signed envelope and every proof that anybody has kept: change
+ * The bytes of each command. A difference breaks every signed envelope and every proof that anybody has kept: change
  * the golden file only with a new version of the format.
  */
 class WireFormatTest {

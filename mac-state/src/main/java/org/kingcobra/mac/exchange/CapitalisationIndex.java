@@ -40,17 +40,18 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
                 constituents, capitalisation(constituents).dividedBy(level));
     }
 
+    /** The market capitalisation divided by the divisor. */
     public Rational level() {
         return capitalisation(constituents).dividedBy(divisor);
     }
 
-    /** After a trade at this price. */
+    /** The index after a trade at this price. */
     public CapitalisationIndex withPrice(String symbol, long price) {
         return new CapitalisationIndex(
                 replace(symbol, new Constituent(get(symbol).shares(), Rational.of(price))), divisor);
     }
 
-    /** After each share became {@code ratio} shares. */
+    /** The index after a split of each share into {@code ratio} shares. */
     public CapitalisationIndex withSplit(String symbol, Rational ratio) {
         checkPositive("ratio", ratio);
         Constituent old = get(symbol);
@@ -63,6 +64,7 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
         return startingAt(level(), replace(symbol, constituent));
     }
 
+    /** The index without a constituent, at the same level. */
     public CapitalisationIndex without(String symbol) {
         Map<String, Constituent> rest = new TreeMap<>(constituents);
         rest.remove(symbol, get(symbol));

@@ -91,7 +91,7 @@ final class ClearingHouse {
         close(order, book.cancel(order.placed()).orElseThrow(), reason, call);
     }
 
-    /** Returns the backing of an order that has left the book, and tells its owner why. */
+    /** Returns the backing of an order that has left the book, and publishes the reason. */
     private void close(OpenOrder order, LimitOrder remainder, String reason, Invocation call) {
         if (remainder.buys()) {
             charge(order.coins());

@@ -31,32 +31,48 @@ public final class ExchangeClient {
         this.client = client;
     }
 
+    /** Lists a stock, and gives all its shares to its issuer. Only the authority may do this. */
     public CompletableFuture<Answer<Done>> list(Stock stock) {
         return client.submit(new ListStock(stock));
     }
 
+    /**
+     * Places a bid.
+     *
+     * @param price in ticks per share
+     * @param coins price times quantity coins, each worth one tick
+     */
     public CompletableFuture<Answer<Placement>> buy(
             String symbol, long price, long quantity, List<CoinId> coins, TimeInForce timeInForce) {
         return client.submit(new PlaceOrder(symbol, Side.BUY, price, quantity, timeInForce, coins));
     }
 
+    /**
+     * Places an ask for shares that this client holds outside open orders.
+     *
+     * @param price in ticks per share
+     */
     public CompletableFuture<Answer<Placement>> sell(
             String symbol, long price, long quantity, TimeInForce timeInForce) {
         return client.submit(new PlaceOrder(symbol, Side.SELL, price, quantity, timeInForce, List.of()));
     }
 
+    /** Cancels a resting order of this client, and frees its coins or shares. */
     public CompletableFuture<Answer<Done>> cancel(long orderId) {
         return client.submit(new CancelOrder(orderId));
     }
 
+    /** Reads a stock with its last price. */
     public CompletableFuture<Answer<Stock>> stock(String symbol) {
         return client.submit(new StockOf(symbol));
     }
 
+    /** Reads how many shares an owner has outside open orders. */
     public CompletableFuture<Answer<Long>> shares(String symbol, ClientId owner) {
         return client.submit(new SharesOf(symbol, owner));
     }
 
+    /** Reads up to {@link StockExchange#PAGE_ORDERS} resting orders, best first, after the first {@code skip}. */
     public CompletableFuture<Answer<List<LimitOrder>>> orders(String symbol, Side side, int skip) {
         return client.submit(new OrdersOf(symbol, side, skip));
     }

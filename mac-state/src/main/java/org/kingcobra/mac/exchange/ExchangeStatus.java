@@ -22,7 +22,7 @@ public enum ExchangeStatus {
     TOO_FEW_SHARES,
     /** Cancel an order first, or use immediate-or-cancel. */
     TOO_MANY_OPEN_ORDERS,
-    /** No resting order yields its place to this sender. Immediate-or-cancel still works. */
+    /** The book is full, and this sender cannot displace any resting order. Immediate-or-cancel still works. */
     BOOK_IS_FULL,
     /** The sender has no open order with this id. */
     ORDER_UNKNOWN,

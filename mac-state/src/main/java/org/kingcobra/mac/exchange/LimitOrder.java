@@ -22,7 +22,7 @@ public record LimitOrder(long id, ClientId owner, String symbol, Side side, long
         }
     }
 
-    /** What happens to the part of an order that does not trade at once. */
+    /** The treatment of the part of an order that does not trade at once. */
     public enum TimeInForce {
         GOOD_TILL_CANCELLED,
         IMMEDIATE_OR_CANCEL

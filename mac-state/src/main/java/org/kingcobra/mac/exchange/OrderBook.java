@@ -24,7 +24,7 @@ import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
  */
 public final class OrderBook {
     /**
-     * What became of an order.
+     * The result of placing an order.
      *
      * @param fills the resting orders that it traded with, each with the traded quantity
      * @param rests whether a remainder is in the book; if not, any remainder was cancelled
@@ -79,7 +79,7 @@ public final class OrderBook {
     private final BiConsumer<Priority, LimitOrder> put;
     private final Consumer<Priority> remove;
 
-    /** Empty books in memory, without money or limits. */
+    /** Creates empty books in memory, without money or limits. */
     public OrderBook() {
         resting = new TreeMap<>();
         put = resting::put;

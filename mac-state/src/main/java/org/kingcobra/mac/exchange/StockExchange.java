@@ -35,11 +35,12 @@ public final class StockExchange {
     /** An order meets at most this many resting orders. A remainder that still crosses is cancelled. */
     public static final int MATCHES_MAX = 128;
 
+    /** The most orders in one answer. */
     public static final int PAGE_ORDERS = 256;
     /** 4,096 resting orders, 128 for each owner. An order lasts 7 days, and is safe from equal stakes for an hour. */
     public static final Leases.Terms USUAL_TERMS = new Leases.Terms(4_096, 128, 7 * 86_400_000_000L, 3_600_000_000L);
 
-    /** To check an order or a listing, beside what it changes. */
+    /** The cost of checking an order or a listing. Changes cost extra. */
     private static final int COMMAND_STEPS = 512;
 
     private static final int LISTED_ORDER_STEPS = 32;
@@ -89,7 +90,10 @@ public final class StockExchange {
         return mount(authority, USUAL_TERMS);
     }
 
-    /** With other terms for resting orders. An order lasts for the idle period, at most as long as a ledger's escrow. */
+    /**
+     * An exchange with other terms for resting orders. An order lasts for the idle period, at most as long as a
+     * ledger's escrow.
+     */
     public static Mount mount(ClientId authority, Leases.Terms terms) {
         Digest configuration = Digest.hasher()
                 .add(authority.key())

@@ -17,15 +17,15 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 
 /**
- * One step of one coin, as the log of hops keeps it.
+ * One move of one coin, as the ledger records it.
  *
- * @param number its record in the log, from 1
- * @param position how often the coin had moved then: 0 where it was minted
- * @param receiver participant number
- * @param sequence the batch of the command
- * @param command the command's place in its batch
- * @param element the coin's place in the command
- * @param previous number of the coin's hop before; 0 for none
+ * @param number its number in the log, from 1
+ * @param position how often the coin had moved after this hop; 0 for its issue
+ * @param receiver the receiver's participant number
+ * @param sequence the sequence number of the command's batch
+ * @param command the command's index in its batch
+ * @param element the coin's index in the command
+ * @param previous the number of the coin's previous hop, or 0
  */
 public record Hop(
         long number,
@@ -37,12 +37,16 @@ public record Hop(
         int command,
         int element,
         long previous) {
-    /** Moves that one coin can make. Then it is worn out, and is to be replaced by the mint. */
+    /** The most moves of one coin. After that the coin is worn out, and the mint has to replace it. */
     public static final int POSITION_MAX = (1 << 24) - 1;
 
     private static final List<HopKind> KINDS = List.of(HopKind.values());
 
-    /** Reads the record that a proof carries; says nothing about whether the proof leads to a root. */
+    /**
+     * Decodes the record of a proof, without verifying the proof.
+     *
+     * @throws IllegalArgumentException if the record is not a hop
+     */
     public static Hop of(RecordProof proof) {
         ByteString bytes = proof.record();
         checkArgument(bytes.size() == FIELDS * Integer.BYTES, "expected 36 bytes of a hop, got %s", bytes.size());

@@ -1,21 +1,18 @@
 package org.kingcobra.mac.ledger;
 
-/** How a coin came to its holder. */
+/** The way in which a coin reached its holder. */
 public enum HopKind {
-    /** Out of the mint. */
+    /** The mint issued it. */
     MINTED(0),
-    /** By a transfer that the holder before signed. */
+    /** The previous holder signed a transfer. */
     TRANSFERRED(1),
-    /** Out of an escrow into which the holder before put this very coin. */
+    /** The previous holder put this very coin into an escrow, which was released. */
     RELEASED(2),
-    /** By a fine. The ledger makes no such hops any more, but stored records may hold them. */
+    /** It was taken as a fine. The ledger no longer makes such hops, but stored records may hold them. */
     TAKEN(3),
-    /**
-     * Out of a larger coin that the ledger broke into change for its holder. The hop before is the newest of that coin, whose trail
-     * goes on from there.
-     */
+    /** The ledger broke a larger coin into change for its holder. The previous hop is the newest hop of that coin. */
     CHANGED(4),
-    /** By a service on behalf of the holder before, whose signature need not have named this coin. */
+    /** A service paid it on behalf of the previous holder, whose signature need not cover this coin. */
     PAID(5);
 
     private final int code;
@@ -24,12 +21,12 @@ public enum HopKind {
         this.code = code;
     }
 
-    /** In the records, for ever; also the place among all kinds. */
+    /** The permanent code in stored records, which equals the ordinal. */
     public int code() {
         return code;
     }
 
-    /** Whether the holder before gave this coin away with their own hand; only against such a hop can they spend twice. */
+    /** Whether the previous holder itself spent this coin. Only such a hop can be evidence of a double spend. */
     public boolean isSpentByHolder() {
         return this == TRANSFERRED || this == RELEASED;
     }

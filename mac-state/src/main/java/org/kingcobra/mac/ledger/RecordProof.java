@@ -11,8 +11,8 @@ import org.kingcobra.bft.state.MerkleHashing;
 import org.kingcobra.mac.internal.format.PackedBlock;
 
 /**
- * That a log of {@code count} records with a certain root holds a certain record at {@code index}. Checked by arithmetic alone,
- * anywhere and at any time.
+ * A Merkle proof that a log of {@code count} records holds a record at {@code index}. It can be verified offline, with
+ * {@link #leadsTo}.
  *
  * @param block the records that share the record's leaf
  * @param path siblings from the leaf up to its peak; empty for a block that is not yet full
@@ -39,13 +39,14 @@ public record RecordProof(
         return index / BLOCK_RECORDS < count / BLOCK_RECORDS ? BLOCK_RECORDS : (int) (count % BLOCK_RECORDS);
     }
 
-    /** The record's bytes: to be believed only if they {@link #leadsTo lead to} the root in question. */
+    /** The record's bytes. Trust them only if the proof {@link #leadsTo leads to} a trusted root. */
     public ByteString record() {
         int bytes = block.size() / records(index, count);
         int at = (int) (index % BLOCK_RECORDS) * bytes;
         return block.substring(at, at + bytes);
     }
 
+    /** Whether the proof is valid for the log with this root. */
     public boolean leadsTo(Digest root) {
         MerkleHashing hashing = new MerkleHashing();
         Digest leaf = leaf(hashing);

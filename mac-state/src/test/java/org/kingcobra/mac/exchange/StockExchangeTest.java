@@ -70,8 +70,8 @@ class StockExchangeTest {
         done(as(ISSUER).list(STOCK));
     }
 
-    private ExchangeClient as(Identity who) {
-        return new ExchangeClient(replica.client(who));
+    private ExchangeClient as(Identity sender) {
+        return new ExchangeClient(replica.client(sender));
     }
 
     private static <T> T done(CompletableFuture<Answer<T>> answer) {
@@ -82,18 +82,18 @@ class StockExchangeTest {
         assertEquals(status.name(), answer.join().status().name());
     }
 
-    private List<CoinId> mint(Identity who, long denomination, int count) {
-        long first = done(new MacClient(replica.client(ISSUER)).mint(denomination, count, who.id()))
+    private List<CoinId> mint(Identity sender, long denomination, int count) {
+        long first = done(new MacClient(replica.client(ISSUER)).mint(denomination, count, sender.id()))
                 .serial();
         return LongStream.range(first, first + count).mapToObj(CoinId::new).toList();
     }
 
-    private CompletableFuture<Answer<Placement>> buy(Identity who, int price, int quantity) {
-        return as(who).buy("KC", price, quantity, mint(who, 5, price * quantity), GOOD_TILL_CANCELLED);
+    private CompletableFuture<Answer<Placement>> buy(Identity sender, int price, int quantity) {
+        return as(sender).buy("KC", price, quantity, mint(sender, 5, price * quantity), GOOD_TILL_CANCELLED);
     }
 
-    private CompletableFuture<Answer<Placement>> sell(Identity who, int price, int quantity) {
-        return as(who).sell("KC", price, quantity, GOOD_TILL_CANCELLED);
+    private CompletableFuture<Answer<Placement>> sell(Identity sender, int price, int quantity) {
+        return as(sender).sell("KC", price, quantity, GOOD_TILL_CANCELLED);
     }
 
     private Ledger ledger() {
@@ -118,7 +118,7 @@ class StockExchangeTest {
         List<CoinId> bid = mint(BOB, 5, 1);
         List<CoinId> coins = mint(ANN, 1, 300);
         List<Spend> spends = new ArrayList<>();
-        // So many receivers that some are credited before the payer is debited.
+        // With this many receivers, some are credited before the payer is debited.
         for (CoinId coin : coins.subList(1, coins.size())) {
             spends.add(new Spend(
                     coin,
@@ -145,17 +145,17 @@ class StockExchangeTest {
         Map<ClientId, Long> money = new TreeMap<>();
         for (int step = 0; step < 80; step++) {
             replica = step == 40 ? replica.restoredCopy() : replica;
-            Identity who = traders.get(random.nextInt(3));
+            Identity sender = traders.get(random.nextInt(3));
             int price = 1 + random.nextInt(4);
             int quantity = 1 + random.nextInt(5);
             Answer<Placement> answer =
-                    (random.nextBoolean() ? buy(who, price, quantity) : sell(who, price, quantity)).join();
+                    (random.nextBoolean() ? buy(sender, price, quantity) : sell(sender, price, quantity)).join();
             if (answer.is(ExchangeStatus.TOO_FEW_SHARES)) {
                 continue;
             }
             LimitOrder order = answer.orThrow().order();
             assertEquals(model.place(order, GOOD_TILL_CANCELLED), answer.orThrow());
-            money.merge(who.id(), order.buys() ? 5L * price * quantity : 0, Long::sum);
+            money.merge(sender.id(), order.buys() ? 5L * price * quantity : 0, Long::sum);
             for (LimitOrder fill : answer.orThrow().fills()) {
                 for (LimitOrder party : List.of(order, fill)) {
                     long bought = party.buys() ? fill.quantity() : -fill.quantity();
@@ -171,14 +171,14 @@ class StockExchangeTest {
         }
         assertEquals(ImmutableList.copyOf(model.orders("KC", Side.SELL)), done(as(ANN).orders("KC", Side.SELL, 0)));
         IntStream.range(0, 5).forEach(advance -> replica.advanceTo(START_MICROS + 1_000 + advance));
-        for (Identity who : traders) {
-            assertEquals(shares.get(who.id()), done(as(who).shares("KC", who.id())));
-            assertEquals(money.get(who.id()), ledger().balance(who.id()));
+        for (Identity sender : traders) {
+            assertEquals(shares.get(sender.id()), done(as(sender).shares("KC", sender.id())));
+            assertEquals(money.get(sender.id()), ledger().balance(sender.id()));
         }
     }
 
     @Test
-    void tradesNeedNoFreePlaceForAnEscrow() {
+    void tradesSettleWhileTheTableOfEscrowsIsFull() {
         LedgerConfiguration twoPlaces = new LedgerConfiguration(
                 ISSUER.id(), 1_000_000, List.of(5L, 5_000L), new LedgerConfiguration.Budget(250, 1_000, 2, 9_000));
         replica = ServiceHarness.with(Ledger.mount(twoPlaces), StockExchange.mount(ISSUER.id()));

@@ -32,7 +32,7 @@ public final class PackedBlock {
 
     private PackedBlock() {}
 
-    /** The room that {@link #pack} needs. */
+    /** The size of the buffer that {@link #pack} needs. */
     public static int bytesMax(int fields) {
         return 1 + fields * (1 + BLOCK_RECORDS * Integer.BYTES);
     }
@@ -105,7 +105,10 @@ public final class PackedBlock {
         return Integer.BYTES - (Integer.numberOfLeadingZeros(value) >> 3);
     }
 
-    /** Reads a block into columns and returns its records. Any bytes give some records; packing them tells if they were a block. */
+    /**
+     * Unpacks a block into columns, and returns the number of records. It accepts any bytes, so pack the result again
+     * to validate them.
+     */
     public static int unpack(byte[] block, int[][] columns) {
         int records = Math.max(1, Math.min(BLOCK_RECORDS, number(block, 0, 1)));
         for (int i = 0; i < records; i++) {
@@ -138,7 +141,7 @@ public final class PackedBlock {
         return number;
     }
 
-    /** Covers the record count, so that logs of different length never have one root. */
+    /** The root of a log. It covers the record count, so logs of different lengths never have the same root. */
     public static Digest root(long count, List<Digest> peaks, Digest tail) {
         Digest.Hasher hasher = Digest.hasher().add(ROOT).add(count);
         peaks.forEach(hasher::add);

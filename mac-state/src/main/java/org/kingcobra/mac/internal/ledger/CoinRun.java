@@ -4,11 +4,11 @@ import com.google.common.primitives.Ints;
 import java.util.Arrays;
 
 /**
- * Neighbouring transfers of one command, as columns. Coins lie anywhere in memory. Short loops over a run let the
- * processor wait for many cache misses at once.
+ * Consecutive transfers of one command, as columns. Their coins are scattered in memory. Short loops over a run let the
+ * processor overlap many cache misses.
  */
 public final class CoinRun {
-    /** Few enough to stay in the cache between reading and writing. */
+    /** The longest run, which stays in the cache between reading and writing. */
     public static final int COINS_MAX = 128;
 
     private static final int SEEN_BITS = 15;
@@ -31,7 +31,7 @@ public final class CoinRun {
         receivers[i] = receiver;
     }
 
-    /** How many of the first so many coins come before one is named a second time. */
+    /** The length of the longest prefix, up to {@code count}, in which no coin occurs twice. */
     int distinct(int count) {
         Arrays.fill(seen, 0);
         for (int i = 0; i < count; i++) {

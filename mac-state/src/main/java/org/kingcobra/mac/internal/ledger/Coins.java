@@ -5,11 +5,11 @@ import static org.kingcobra.bft.model.Invariants.check;
 import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.StateSpace;
 
-/** Every coin ever minted, by serial number from 1: who holds it, what it is worth, in what condition it is, its newest hop. */
+/** Every coin ever minted, by serial number from 1: its holder, its denomination, its condition and its newest hop. */
 public final class Coins {
-    /** Serial numbers that there are. */
+    /** The highest serial number. */
     public static final int COINS_MAX = (1 << 30) - 8;
-    /** Moves in a row that are counted. */
+    /** The count of moves in one period saturates here. */
     public static final int MOVES_MAX = 255;
 
     static final int HOLDER_MASK = (1 << 28) - 1;
@@ -37,12 +37,12 @@ public final class Coins {
         return pairs.get(2 * serial - 2);
     }
 
-    /** Coins minted so far: the highest serial number. A serial number is never given twice, so this is all the reaper must keep. */
+    /** The number of coins minted so far, which is also the highest serial number. */
     public int count() {
         return pairs.size() / 2;
     }
 
-    /** Adds the next serial number. */
+    /** Adds a coin, and returns its serial number. */
     public int mint(int denomination, int holder, long hop) {
         check(
                 denomination >= 0 && denomination <= DENOMINATION_MASK,
@@ -54,7 +54,10 @@ public final class Coins {
         return count();
     }
 
-    /** The first coin from one serial number up to another that a participant holds or, retired, held last; the latter if none is. */
+    /**
+     * Returns the first coin in a range whose current or last holder is this participant, or {@code toSerial} if there
+     * is none.
+     */
     public int find(int holder, int fromSerial, int toSerial) {
         for (int serial = fromSerial; serial < toSerial; serial++) {
             if (holder(serial) == holder) {
@@ -69,12 +72,12 @@ public final class Coins {
         return (int) state(serial) & HOLDER_MASK;
     }
 
-    /** Place of its value in the ledger's list. */
+    /** The index of the coin's value in the ledger's denominations. */
     public int denomination(int serial) {
         return (int) (state(serial) >>> DENOMINATION_SHIFT) & DENOMINATION_MASK;
     }
 
-    /** Whether its holder can dispose of it. */
+    /** Whether the coin is neither in escrow nor retired. */
     public boolean isFree(int serial) {
         return (state(serial) & LOCKED) == 0;
     }
@@ -91,19 +94,19 @@ public final class Coins {
         return (state(serial) & REAPED) != 0;
     }
 
-    /** Holders that the coin has: one, or none once it is retired. Nothing else can be expressed. */
+    /** The coin's reference count: 1, or 0 once it is retired. No other count can be stored. */
     public int references(int serial) {
         return isRetired(serial) ? 0 : 1;
     }
 
-    /** Reads the first so many coins of a run, up to one that it names twice. Returns how many were read. */
+    /** Reads the first {@code count} coins of a run, but stops before a repeated coin. Returns how many it has read. */
     public int readAll(CoinRun run, int count) {
         int distinct = run.distinct(count);
         pairs.getPairs(run.indexes, distinct, run.states, run.newest);
         return distinct;
     }
 
-    /** As {@link #move} for the first so many coins of a run, by consecutive hops. */
+    /** As {@link #move} for the first {@code count} coins of a run, by consecutive hops. */
     public void moveAll(CoinRun run, int count, long firstHop, long periodHop) {
         for (int i = 0; i < count; i++) {
             run.states[i] = moved(run.states[i], run.receivers[i]);
@@ -126,7 +129,7 @@ public final class Coins {
         return moves(newest) & (int) ((periodHop - 1 - hop(newest)) >> (Long.SIZE - 1));
     }
 
-    /** What {@link #hop} and {@link #moves} read. */
+    /** The packed word that {@link #hop} and {@link #moves} decode. */
     public long newest(int serial) {
         return pairs.get(2 * serial - 1);
     }
@@ -147,7 +150,7 @@ public final class Coins {
     }
 
     /**
-     * The coin changes hands, by a hop that is in the history already.
+     * Gives the coin a new holder, by a hop that is already in the history.
      *
      * @param moves in this period, this one included; counted up to {@link #MOVES_MAX}
      */
@@ -156,7 +159,7 @@ public final class Coins {
         pairs.set(2 * serial - 1, newestOf(hop, moves));
     }
 
-    /** Counts more moves in the period of the newest hop than there were. */
+    /** Adds extra moves to the count for the period of the newest hop. */
     public void addMoves(int serial, int moves) {
         long old = newest(serial);
         pairs.set(2 * serial - 1, newestOf(hop(old), moves(old) + moves));

@@ -20,19 +20,19 @@ import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.mac.ledger.RecordProof;
 
 /**
- * Every step that any coin ever took, in order; a coin's trail is the chain of its hops. Hop numbers count from 1.
- * Reading an old hop reads the archive, and may throw an {@link org.kingcobra.bft.state.ArchiveException}.
+ * The log of all moves of all coins. A coin's trail is the chain of its hops. Hop numbers count from 1. Reading an old
+ * hop reads the archive, and may throw an {@link org.kingcobra.bft.state.ArchiveException}.
  */
 public final class HopHistory {
-    /** Hops that can be numbered: 114 years of 20 million a second. */
+    /** The highest hop number, which lasts for 114 years at 20 million hops a second. */
     public static final long HOPS_MAX = (1L << 56) - 1;
 
-    /** Name of the collection whose root proofs of hops lead to. */
+    /** The name of the collection in the ledger's state. */
     public static final String COLLECTION = "hops";
 
     private static final List<HopKind> KINDS = List.of(HopKind.values());
 
-    /** To read and verify one block of an archive file. */
+    /** The cost of reading and verifying one block of an archive file. */
     private static final int ARCHIVE_STEPS = 512;
 
     private final RecordLog log;
@@ -51,7 +51,7 @@ public final class HopHistory {
         return log.size();
     }
 
-    /** Hops that can still be appended. */
+    /** How many more hops can be appended. */
     public long remaining() {
         return HOPS_MAX - log.size();
     }
@@ -71,7 +71,7 @@ public final class HopHistory {
         return index + 1;
     }
 
-    /** Appends a hop for each of the first so many transfers of a run, and returns the number of the first. */
+    /** Appends a hop for each of the first {@code count} transfers of a run, and returns the number of the first. */
     public long appendAll(CoinRun run, int count, Stamp stamp, int firstElement) {
         columns[RECEIVER] = run.receivers;
         columns[SEQUENCE][0] = high(stamp.sequence());
@@ -133,9 +133,9 @@ public final class HopHistory {
         return log.root();
     }
 
-    /** Where in the group's order a hop was made. */
+    /** The batch and the command that made a hop. */
     public record Stamp(long sequence, int command) {}
 
-    /** A hop's place in its trail: the number of the hop before, or 0, and its own position and kind. */
+    /** A hop's link into its trail: the number of the previous hop or 0, and its own position and kind. */
     public record Link(long previous, int position, HopKind kind) {}
 }

@@ -5,7 +5,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
 
-/** Numbers by public key. A cache answers most questions; keys that were chosen to collide cost a search in a tree. */
+/**
+ * Maps public keys to numbers. A cache serves most look-ups. Keys that were chosen to collide cost a search in a tree.
+ */
 public final class KeyNumbers {
     private static final int SLOTS_A_KEY = 16;
     private static final int SLOTS_MAX = 1 << 16;
@@ -35,7 +37,7 @@ public final class KeyNumbers {
         return all.size();
     }
 
-    /** Takes back the last {@link #add}. */
+    /** Undoes the last {@link #add}. */
     void removeLast(ClientId id) {
         all.remove(id);
         cache[slot(id)] = null;

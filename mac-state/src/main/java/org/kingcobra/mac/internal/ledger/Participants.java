@@ -16,12 +16,12 @@ import org.kingcobra.bft.state.ReplicatedCollection;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.ledger.RecordProof;
 
-/** Who takes part, under a dense number from 1, given on first need and never again; and what each can spend. */
+/** The participants and their balances. Each gets a permanent number, counted from 1, when it first receives a coin. */
 public final class Participants {
-    /** Participants that fit. */
+    /** The most participants. */
     public static final int PARTICIPANTS_MAX = 1 << 24;
 
-    /** Name of the collection whose root proofs of participants lead to. */
+    /** The name of the collection in the ledger's state. */
     public static final String COLLECTION = "participants";
 
     private static final int FIELDS = ClientId.BYTES / Integer.BYTES;
@@ -46,12 +46,12 @@ public final class Participants {
         return size() >= PARTICIPANTS_MAX;
     }
 
-    /** The participant's number; 0 if they have none. */
+    /** The participant's number, or 0 if it has none. */
     public int number(ClientId id) {
         return directory.numbers.get(id);
     }
 
-    /** The participant's number, which they are given if they have none. */
+    /** Returns the participant's number, and assigns one if it has none. */
     public int register(ClientId id) {
         int known = number(id);
         if (known != 0) {
@@ -98,7 +98,7 @@ public final class Participants {
         return directory.log.proof(number - 1);
     }
 
-    /** Who a proved participant record names. */
+    /** The key in a participant record. */
     public static ClientId id(RecordProof proof) {
         return new ClientId(proof.record());
     }
@@ -107,7 +107,7 @@ public final class Participants {
         return directory.log.root();
     }
 
-    /** The log of identities by number, and the way back from an identity to its number, which is no state of its own. */
+    /** The log of keys by number, with a reverse index that is derived from it and is not replicated. */
     private static final class Directory implements ReplicatedCollection, Journal.Undoable {
         private final RecordLog log;
         private final KeyNumbers numbers = new KeyNumbers();
@@ -120,7 +120,7 @@ public final class Participants {
             return new ClientId(log.records(number - 1, 1));
         }
 
-        /** Takes a registration back; the log, which took it first, gives it up after this. */
+        /** Undoes a registration. The journal undoes the log's append after this, so the key can still be read. */
         @Override
         public void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
             numbers.removeLast(id((int) index));

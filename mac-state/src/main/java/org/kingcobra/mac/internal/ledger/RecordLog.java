@@ -22,7 +22,7 @@ import org.kingcobra.mac.internal.format.PackedBlock;
 import org.kingcobra.mac.ledger.RecordProof;
 
 /**
- * Records of a few 32-bit fields, only ever appended, each with a proof that it is there. Full blocks of records are
+ * An append-only log of records with a few 32-bit fields, with an inclusion proof for each. Full blocks of records are
  * packed, and are the leaves of a {@link MerkleLog}.
  */
 final class RecordLog implements ReplicatedCollection, Journal.Undoable {
@@ -70,7 +70,7 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
     }
 
     /**
-     * Appends the first so many records of these columns, and returns the index of the first.
+     * Appends the first {@code count} records of these columns, and returns the index of the first.
      *
      * @param columns one with a single element has that value in all records
      */
@@ -133,7 +133,7 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         return columns == tail ? (int) (index % BLOCK_RECORDS) : 0;
     }
 
-    /** Columns that hold a record. */
+    /** Returns the columns that hold a record. */
     private int[][] load(long index) {
         check(index >= 0 && index < size(), "record %s of %s", index, size());
         long block = index / BLOCK_RECORDS;
@@ -151,7 +151,7 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         return cachedRecord;
     }
 
-    /** So many records, field by field, big-endian. */
+    /** Encodes {@code count} records field by field, big-endian. */
     ByteString records(long first, int count) {
         ByteBuffer bytes = ByteBuffer.allocate(count * tail.length * Integer.BYTES);
         for (long index = first; index < first + count; index++) {
@@ -198,7 +198,7 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         return tailRecords == 0 ? 0 : PackedBlock.pack(tail, 0, tailRecords, packed);
     }
 
-    /** Those of the full blocks, then the tail. To be called between commands. */
+    /** The pages of the full blocks, then the tail. Call it between commands. */
     @Override
     public List<Page> pages() {
         List<Page> pages = new ArrayList<>(blocks.pages());

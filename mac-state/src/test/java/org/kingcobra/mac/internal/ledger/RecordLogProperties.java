@@ -47,7 +47,7 @@ class RecordLogProperties {
     }
 
     @Property(tries = 100)
-    void whenTheRootIsTakenDoesNotMatter(
+    void computingTheRootEarlyDoesNotChangeIt(
             @ForAll @IntRange(min = 0, max = 500) int first, @ForAll @IntRange(min = 0, max = 500) int more) {
         RecordLog watched = filled(first);
         watched.root();

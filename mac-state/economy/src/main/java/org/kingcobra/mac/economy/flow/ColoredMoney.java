@@ -24,8 +24,8 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
     /**
      * The estimate for direct taxes. Amounts are units of money.
      *
-     * @param inflow In: what entered the economy
-     * @param outflow Out: what left it, tax aside
+     * @param inflow In: the money that entered the economy
+     * @param outflow Out: the money that left it, tax aside
      * @param taxRate r, from 0 to 1
      * @param collected H: the tax that reached the hub
      */
@@ -55,10 +55,10 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
      *
      * @param base inflow minus outflow, without payments to and from the hub; negative for a loss
      * @param due the tax rate times the base; 0 for a loss
-     * @param paid what the party paid to the hub, less refunds
+     * @param paid the amount that the party paid to the hub, less refunds
      */
     public record Assessment<P>(P party, long base, Rational due, long paid) {
-        /** Negative if the party paid too much. */
+        /** The tax due minus the tax paid. It is negative if the party paid too much. */
         public Rational shortfall() {
             return due.minus(Rational.of(paid));
         }
@@ -120,7 +120,7 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
         return positiveSum(Assessment::shortfall);
     }
 
-    /** What parties paid beyond their due. */
+    /** The total that parties paid beyond their due. */
     public Rational overpaid() {
         return positiveSum(assessment -> Rational.ZERO.minus(assessment.shortfall()));
     }
@@ -130,7 +130,7 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
         return positiveSum(assessment -> Rational.of(-assessment.base)).times(estimate.taxRate);
     }
 
-    /** What the estimate misses: the exact amount minus the signed estimate. */
+    /** The error of the estimate: the exact amount minus the signed estimate. */
     public Rational difference() {
         return evaded().minus(estimate.signed());
     }

@@ -33,6 +33,7 @@ public record Cores<P extends Comparable<P>>(SortedMap<P, Integer> numbers, List
         peelingOrder = List.copyOf(peelingOrder);
     }
 
+    /** Computes the core number of each party. */
     public static <P extends Comparable<P>> Cores<P> of(MoneyFlowGraph<P> graph) {
         SortedMap<P, Integer> numbers = new TreeMap<>();
         List<P> order = new ArrayList<>();

@@ -23,10 +23,10 @@ import java.util.stream.IntStream;
  * @param peers how many parties were compared, including this one
  */
 public record FlowAnomaly<P>(P party, Measure measure, long sharePpm, long medianPpm, long deviationPpm, int peers) {
-    /** Fewer peers give no anomaly. */
+    /** The fewest peers among which an anomaly is reported. */
     public static final int PEERS_MIN = 5;
 
-    /** A party is compared with so many peers of the nearest turnover, because shares vary with size. */
+    /** A party is compared with this many peers of the nearest turnover, because shares vary with size. */
     public static final int PEERS_MAX = 41;
 
     /** Five percentage points. Without it, any difference from equal peers would be an anomaly. */
@@ -35,14 +35,14 @@ public record FlowAnomaly<P>(P party, Measure measure, long sharePpm, long media
     /** The published threshold of 3.5. An anomaly scores higher. */
     public static final long THRESHOLD_THOUSANDTHS = 3_500;
 
-    /** What is compared. Each is a share. */
+    /** The measure that is compared. Each is a share. */
     public enum Measure {
         /** The share of the turnover that went to a party and also came from it: a sign of wash trading. */
         ROUND_TRIP,
         /** The share of the inflow that the party kept: a sign of hoarding. */
         RETENTION;
 
-        /** From 0 to 1,000,000, rounded down. */
+        /** The share in parts per million, rounded down. */
         public <P extends Comparable<P>> long sharePpm(MoneyFlowGraph<P> graph, P party) {
             if (this == RETENTION) {
                 return ppm(graph.storage(party), graph.inflow(party));

@@ -10,17 +10,18 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Money-flow graphs of consecutive windows of equal length. Time is any whole number, such as a hop number, a batch
- * or a day. Windows start at multiples of the length, and payments may come in any order. For one thread.
+ * Money-flow graphs of consecutive windows of equal length. Time is any whole number, such as a hop number, a batch or
+ * a day. Windows start at multiples of the length, and payments may come in any order. It is not thread-safe.
  */
 public final class FlowWindows<P extends Comparable<P>> {
-    /** Windows with payments that fit. */
+    /** The most windows with payments. */
     public static final int WINDOWS_MAX = 10_000;
 
     private final long length;
     private final MoneyFlowGraph.Builder<P> whole = MoneyFlowGraph.builder();
     private final TreeMap<Long, MoneyFlowGraph.Builder<P>> windows = new TreeMap<>();
 
+    /** Creates empty windows of one length, in the caller's unit of time. */
     public FlowWindows(long length) {
         checkArgument(length >= 1, "expected a window length of at least 1, got %s", length);
         this.length = length;

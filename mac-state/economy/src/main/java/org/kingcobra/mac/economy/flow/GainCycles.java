@@ -39,6 +39,7 @@ public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedM
                     given >= 1 && received >= 1, "expected amounts of at least 1, got %s and %s", given, received);
         }
 
+        /** The amount received, divided by the amount given. */
         public Rational multiplier() {
             return Rational.of(received, given);
         }
@@ -54,7 +55,7 @@ public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedM
             return exchanges.stream().map(Exchange::from).toList();
         }
 
-        /** What one unit becomes in one round: the product of the multipliers. */
+        /** The gain of one round: the product of the multipliers. */
         public Rational gain() {
             return exchanges.stream().map(Exchange::multiplier).reduce(Rational.ONE, Rational::times);
         }
@@ -165,7 +166,7 @@ public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedM
     /**
      * Checks the certificate. A node without a potential has the potential 1.
      *
-     * @throws IllegalStateException if this is no result for these exchanges
+     * @throws IllegalStateException if this is not a result for these exchanges
      */
     public void verify(List<Exchange<P>> exchanges) {
         List<Exchange<P>> rest = new ArrayList<>(exchanges);

@@ -36,6 +36,7 @@ public final class LorenzCurve {
         return sums.length - 1;
     }
 
+    /** The sum of all amounts. */
     public long total() {
         return sums[parties()];
     }

@@ -55,7 +55,7 @@ public record MaximumFlow<P extends Comparable<P>>(
     /**
      * Checks the certificate.
      *
-     * @throws IllegalStateException if this is no maximum flow with a minimum cut of the graph
+     * @throws IllegalStateException if this is not a maximum flow with a minimum cut of the graph
      */
     public void verify(MoneyFlowGraph<P> graph) {
         checkState(flows.size() == graph.edges().size(), "expected a flow for each edge");

@@ -21,12 +21,12 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.HopReader.CoinMove;
 
 /**
- * Who paid whom: an immutable directed graph with one edge for all payments from one party to another. Amounts are
- * whole units of money. Their sum fits a {@code long}. The order of the payments does not matter.
+ * An immutable directed graph of payments, with one edge for all payments from one party to another. Amounts are whole
+ * units of money. Their sum fits a {@code long}. The order of the payments does not matter.
  *
  * <p>Methods that take a party throw {@link IllegalArgumentException} if the graph lacks it.
  *
- * @param <P> what identifies a party, such as a {@code ClientId} or a name
+ * @param <P> the identifier of a party, such as a {@code ClientId} or a name
  */
 public final class MoneyFlowGraph<P extends Comparable<P>> {
     /** The sum and the number of all payments from one party to another. */
@@ -104,22 +104,25 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
         return edges;
     }
 
+    /** The edges on which a party is the payer. */
     public List<Edge<P>> edgesFrom(P payer) {
         int from = index(payer);
         return edges.subList(firstEdges[from], firstEdges[from + 1]);
     }
 
-    /** What one party paid to another; 0 if nothing. */
+    /** The total that one party paid to another, or 0. */
     public long amount(P payer, P payee) {
         int from = index(payer);
         int place = Arrays.binarySearch(payees[from], index(payee));
         return place < 0 ? 0 : edges.get(firstEdges[from] + place).amount();
     }
 
+    /** The total that a party received from others. */
     public long inflow(P party) {
         return inflows[index(party)];
     }
 
+    /** The total that a party paid to others. */
     public long outflow(P party) {
         return outflows[index(party)];
     }
@@ -206,7 +209,7 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
                 .toArray();
     }
 
-    /** Adds payments up. Its memory grows with the edges, not with the payments. For one thread. */
+    /** Adds payments up. Its memory grows with the edges, not with the payments. It is not thread-safe. */
     public static final class Builder<P extends Comparable<P>> {
         private final TreeMap<P, TreeMap<P, Sum>> sums = new TreeMap<>();
         private long volume;

@@ -36,7 +36,7 @@ public final class PovertyProgramme<P extends Comparable<P>> {
      * @param richFloor parties above it are rich, and keep at least that much; not below the poverty line
      * @param budget the most that is moved
      * @param reserveRatio the share of its balance that each rich party keeps in any case, from 0 to 1
-     * @param epsilon nothing is moved unless there are at least so many rich parties for each poor one, from 0 to 1
+     * @param epsilon nothing is moved unless there are at least this many rich parties for each poor one, from 0 to 1
      */
     public record Policy(long povertyLine, long richFloor, long budget, Rational reserveRatio, Rational epsilon) {
         public Policy {
@@ -51,7 +51,7 @@ public final class PovertyProgramme<P extends Comparable<P>> {
                     "expected a reserve ratio and an epsilon from 0 to 1");
         }
 
-        /** Without a reserve or a participation constraint. */
+        /** A policy without a reserve or a participation constraint. */
         public Policy(long povertyLine, long richFloor, long budget) {
             this(povertyLine, richFloor, budget, Rational.ZERO, Rational.ZERO);
         }
@@ -78,6 +78,7 @@ public final class PovertyProgramme<P extends Comparable<P>> {
             fractionalBalances = ImmutableSortedMap.copyOfSorted(fractionalBalances);
         }
 
+        /** The sum of all transfers, in units of money. */
         public long moved() {
             return transfers.stream().mapToLong(Edge::amount).sum();
         }
@@ -122,7 +123,7 @@ public final class PovertyProgramme<P extends Comparable<P>> {
         budget = hasParticipation ? policy.budget : 0;
     }
 
-    /** The weighted balances of those who were rich, minus those of the poor. */
+    /** The objective: the weighted balances of the initially rich parties, minus those of the poor ones. */
     public Rational objective(Map<P, Long> after) {
         Function<Account<P>, Rational> weighted =
                 account -> Rational.of(account.weight).times(Rational.of(requireNonNull(after.get(account.party))));
@@ -137,6 +138,7 @@ public final class PovertyProgramme<P extends Comparable<P>> {
         return accounts.stream().mapToLong(account -> account.amountAt(level)).reduce(0, LongMath::saturatedAdd);
     }
 
+    /** Computes an optimal plan with its certificate. */
     public Plan<P> solve() {
         long supply = totalAt(rich, Long.MAX_VALUE);
         long demand = totalAt(poor, Long.MAX_VALUE);
@@ -222,7 +224,7 @@ public final class PovertyProgramme<P extends Comparable<P>> {
         final TreeMap<P, Long> whole = new TreeMap<>();
         final TreeMap<P, Rational> fractional = new TreeMap<>();
 
-        /** The largest weight with room left; 0 if there is no room. */
+        /** The largest weight of a party that has not reached its limit, or 0. */
         long marginalWeight;
 
         Allocation(List<Account<P>> side, long total) {

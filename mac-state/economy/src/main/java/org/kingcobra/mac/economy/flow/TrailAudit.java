@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Finds gaps in the trails of coins. A coin that leaves another party than the one who last got it has moved unseen:
- * that is hidden money. A removed last hop of a coin leaves no gap. Memory grows with the coins, not with the hops. For
- * one thread.
+ * Finds gaps in the trails of coins. A coin that leaves another party than the one that last got it has moved unseen:
+ * that is hidden money. A removed last hop of a coin leaves no gap. Memory grows with the coins, not with the hops. It
+ * is not thread-safe.
  */
 public final class TrailAudit<P> {
-    /** Gaps that are listed. All are counted. */
+    /** The most gaps that are listed. All are counted. */
     public static final int LISTED_MAX = 100;
 
     /** A hop that does not follow from the coin's previous hop. */
@@ -28,7 +28,7 @@ public final class TrailAudit<P> {
     /**
      * Adds a coin's next hop.
      *
-     * @param position the hop's place in the coin's trail, 0 for its issue
+     * @param position the hop's position in the coin's trail, 0 for its issue
      */
     public void add(long coin, long position, P payer, P payee, long amount) {
         Holding<P> last = coins.put(coin, new Holding<>(position, payee));
@@ -42,10 +42,12 @@ public final class TrailAudit<P> {
         }
     }
 
+    /** The number of coins seen so far. */
     public int coins() {
         return coins.size();
     }
 
+    /** The number of gaps found so far. */
     public long gaps() {
         return gaps;
     }
@@ -55,6 +57,7 @@ public final class TrailAudit<P> {
         return hiddenAmount;
     }
 
+    /** The earliest gaps, up to the limit of the list. */
     public List<Gap<P>> firstGaps() {
         return List.copyOf(listed);
     }

@@ -25,7 +25,7 @@ public record VertexCut<P extends Comparable<P>>(P source, P sink, List<P> parti
     }
 
     /**
-     * Empty if the source pays the sink directly: no removal of others stops that.
+     * Computes the cut. It is empty if the source pays the sink directly, because no removal of others stops that.
      *
      * @throws IllegalArgumentException unless source and sink are two parties of the graph
      */
@@ -62,7 +62,7 @@ public record VertexCut<P extends Comparable<P>>(P source, P sink, List<P> parti
     /**
      * Checks the certificate.
      *
-     * @throws IllegalStateException if this is no minimum vertex cut of the graph
+     * @throws IllegalStateException if this is not a minimum vertex cut of the graph
      */
     public void verify(MoneyFlowGraph<P> graph) {
         checkState(paths.size() == parties.size(), "expected a path for each of %s", parties);

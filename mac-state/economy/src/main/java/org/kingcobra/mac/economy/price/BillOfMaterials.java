@@ -24,8 +24,8 @@ import org.ojalgo.matrix.store.MatrixStore;
 import org.ojalgo.matrix.store.R064Store;
 
 /**
- * The value of an item is the value of its ingredients plus the cost of integrating them: {@code v = c + A v}.
- * Values are in the caller's unit of money, and bounds hold up to rounding. Immutable. Invalid input is an
+ * The value of an item is the value of its ingredients plus the cost of integrating them: {@code v = c + A v}. Values
+ * are in the caller's unit of money, and bounds hold up to rounding. An instance is immutable. Invalid input is an
  * {@link IllegalArgumentException}. Source: Leontief's price model; Miller and Blair, Input-Output Analysis, chapter 2.
  */
 public final class BillOfMaterials {
@@ -67,7 +67,7 @@ public final class BillOfMaterials {
     private final List<Recipe> recipes;
     private final Map<String, Integer> numbers = new TreeMap<>();
 
-    /** Every item and every ingredient needs exactly one recipe. Recipes may form cycles. */
+    /** Creates a bill. Every item and every ingredient needs exactly one recipe. Recipes may form cycles. */
     public BillOfMaterials(List<Recipe> recipes) {
         this.recipes =
                 recipes.stream().sorted(Comparator.comparing(Recipe::item)).toList();

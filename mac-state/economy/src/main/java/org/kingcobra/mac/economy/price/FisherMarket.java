@@ -19,7 +19,7 @@ import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Residuals;
 
 /**
  * A linear Fisher market: buyers with budgets, and divisible goods. In equilibrium, all buyers spend their budgets on
- * the goods with the most utility per money, and every priced good sells out. Immutable.
+ * the goods with the most utility per money, and every priced good sells out. An instance is immutable.
  *
  * <ul>
  * <li>A buyer without money, or who wants nothing, takes no part: they spend nothing and have utility 0.
@@ -69,7 +69,7 @@ public final class FisherMarket {
         return supplies.get(good).value() == 0;
     }
 
-    /** Raises the price of each good that is sold out until no buyer prefers it to what they buy. */
+    /** Raises the price of each good that is sold out until no buyer prefers it to their purchases. */
     <T> List<T> withSoldOutPrices(Arithmetic<T> math, List<T> prices) {
         List<T> raised = new ArrayList<>(prices);
         for (int buyer = 0; buyer < buyers(); buyer++) {
@@ -120,10 +120,12 @@ public final class FisherMarket {
         return market.build();
     }
 
+    /** The number of buyers. */
     public int buyers() {
         return budgets.size();
     }
 
+    /** The number of goods. */
     public int goods() {
         return supplies.size();
     }
@@ -296,10 +298,12 @@ public final class FisherMarket {
         public record Residuals(double budget, double clearing, double optimality) {
             public static final double TOLERANCE = 1e-9;
 
+            /** The largest of the three residuals. */
             public double max() {
                 return Math.max(budget, Math.max(clearing, optimality));
             }
 
+            /** Whether all residuals are within the tolerance. */
             public boolean holds() {
                 return max() <= TOLERANCE;
             }

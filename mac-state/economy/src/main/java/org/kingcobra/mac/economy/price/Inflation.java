@@ -11,9 +11,9 @@ import org.kingcobra.mac.economy.price.PriceIndex.Sale;
  * Growth between two periods, as exact factors: 1 means unchanged. They satisfy the equation of exchange,
  * {@code money * velocity = prices * output}. Source: Fisher, The Purchasing Power of Money, 1911.
  *
- * @param money of the value in circulation, which is minted and not retired
- * @param prices of the price index
- * @param output of spending at constant prices
+ * @param money the growth of the value in circulation, which is minted and not retired
+ * @param prices the growth of the price index
+ * @param output the growth of spending at constant prices
  */
 public record Inflation(Rational money, Rational prices, Rational output) {
     /** The ledger's supply at the end of a period, and the sales within it. The supply must not be empty. */

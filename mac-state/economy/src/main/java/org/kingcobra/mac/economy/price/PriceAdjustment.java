@@ -31,7 +31,10 @@ public final class PriceAdjustment {
         return price * (1 + rate * (demand / supply - 1));
     }
 
-    /** From 0 (unwanted) through 1/2 (balanced) to 1 (unavailable). Above 1/2, demand has the majority. */
+    /**
+     * The scarcity of a good, from 0 (unwanted) through 1/2 (balanced) to 1 (unavailable). Above 1/2, demand has the
+     * majority.
+     */
     public static double scarcity(double demand, double supply) {
         checkAmount("demand", demand);
         checkAmount("supply", supply);

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 /**
  * A price or an index level over time, for reports and pictures.
  *
- * @param name what is priced; a picture uses it as the legend
+ * @param name the priced item; a picture uses it as the legend
  * @param points in strictly increasing order of period; may be empty
  */
 public record PriceSeries(String name, List<Point> points) {

@@ -32,7 +32,7 @@ final class SpendingForest<T> {
     private final List<Edge<T>> edges;
     private final BitSet support;
     private final List<T> spending;
-    /** By node: what a buyer pays for a unit of utility, or the price of a good's whole supply. */
+    /** By node: a buyer's price for a unit of utility, or the price of a good's whole supply. */
     private final List<T> level;
     /** By node: the target spending on the edge to its parent. */
     private final List<T> target;

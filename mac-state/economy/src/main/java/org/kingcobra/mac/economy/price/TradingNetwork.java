@@ -31,8 +31,8 @@ import org.jgrapht.traverse.BreadthFirstIterator;
 import org.kingcobra.bft.model.Rational;
 
 /**
- * Sellers and buyers of one unit each, who trade only through price-setting traders. Traders post bids and asks;
- * each seller and buyer then accepts a best offer or none. Exact and immutable. Invalid input is an
+ * Sellers and buyers of one unit each, who trade only through price-setting traders. Traders post bids and asks; each
+ * seller and buyer then accepts a best offer or none. An instance is exact and immutable. Invalid input is an
  * {@link IllegalArgumentException}. Source: Blume, Easley, Kleinberg and Tardos, Trading Networks with Price-Setting
  * Agents, EC 2007.
  */
@@ -89,6 +89,7 @@ public final class TradingNetwork {
             return TradingNetwork.welfare(accepted);
         }
 
+        /** The asks that a trader collects, minus the bids that it pays. */
         public Rational profit(String trader) {
             return accepted.stream()
                     .filter(link -> link.trader().equals(trader))
@@ -214,8 +215,9 @@ public final class TradingNetwork {
     }
 
     /**
-     * What a unit is worth at each trader: a dual solution of the welfare programme. The trades order these prices and
-     * bound them. Weighting the bounds by rank makes every inequality strict that can be, so essential links earn a margin.
+     * The value of a unit at each trader: a dual solution of the welfare programme. The trades order these prices and
+     * bound them. Weighting the bounds by rank makes every inequality strict that can be, so essential links earn a
+     * margin.
      */
     private Map<String, Rational> shadowPrices(Set<Link> accepted) {
         Graph<String, DefaultEdge> atMost = new DefaultDirectedGraph<>(DefaultEdge.class);
