@@ -87,7 +87,7 @@ class ChannelsTest {
 
     @Test
     void oneOwnerCannotTakeAllChannels() {
-        for (int i = 0; i < FusionLimits.PLACES.placesPerOwner(); i++) {
+        for (int i = 0; i < FusionLimits.CHANNEL_LEASES.placesPerOwner(); i++) {
             assertTrue(create("channel-" + i, rules(1, 0)).isDone());
         }
         assertTrue(create("one-more", rules(1, 0)).is(FusionStatus.TOO_MANY_CHANNELS));
@@ -101,8 +101,8 @@ class ChannelsTest {
     @Test
     void aFullTableDisplacesAChannelThatWasUnusedForADay() {
         rig.harness.advanceTo(DAY_MICROS);
-        for (int i = 0; i < FusionLimits.PLACES.places(); i++) {
-            Identity owner = ServiceHarness.identity("owner " + i / FusionLimits.PLACES.placesPerOwner());
+        for (int i = 0; i < FusionLimits.CHANNEL_LEASES.places(); i++) {
+            Identity owner = ServiceHarness.identity("owner " + i / FusionLimits.CHANNEL_LEASES.placesPerOwner());
             assertTrue(rig.execute(owner, new CreateChannel("channel-" + i, rules(1, 0)))
                     .isDone());
         }
@@ -117,7 +117,7 @@ class ChannelsTest {
     void aChannelThatNobodyUsesLapsesAndOneThatTakesReadingsStays() {
         create(ROOM, rules(1, 0));
         FusionConfig attic = configOf(create("attic", rules(1, 0)));
-        long idle = FusionLimits.PLACES.idleMicros();
+        long idle = FusionLimits.CHANNEL_LEASES.idleMicros();
         rig.harness.advanceTo(idle); // nobody knew the time before
         rig.harness.advanceTo(idle + idle / 2);
         rig.execute(sensor(1), new SubmitReadings(attic, List.of(new Reading(0, 1, 2))));

@@ -150,14 +150,14 @@ class FusionClientTest {
     void anOwnerIsNotifiedOfADisplacedChannel() {
         rig.harness.advanceTo(1);
         owner.create("attic", rules(1, 0)).join();
-        for (int i = 1; i < FusionLimits.PLACES.places(); i++) {
+        for (int i = 1; i < FusionLimits.CHANNEL_LEASES.places(); i++) {
             client(ServiceHarness.identity("owner " + i % 8))
                     .create("channel-" + i, rules(1, 0))
                     .join();
         }
         List<String> removed = new ArrayList<>();
         owner.onRemovals(removed::add);
-        rig.harness.advanceTo(1 + FusionLimits.PLACES.graceMicros());
+        rig.harness.advanceTo(1 + FusionLimits.CHANNEL_LEASES.graceMicros());
         assertTrue(owner.create(ROOM, rules(1, 0)).join().isDone());
         assertEquals(List.of("attic"), removed);
     }
