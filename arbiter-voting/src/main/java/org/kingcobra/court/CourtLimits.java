@@ -49,6 +49,7 @@ public final class CourtLimits {
 
     /** How many records of lifted sentences are kept. */
     public static final int LIFTS = 1_024;
+
     public static final int CITATIONS_PER_MEMBER = 128;
 
     /** The most prices of one type that a day's notes compare. */

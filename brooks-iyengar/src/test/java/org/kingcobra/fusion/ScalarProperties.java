@@ -85,10 +85,10 @@ class ScalarProperties {
     void fastConvergenceContractsNearTheHonestHull(@ForAll("hearings") Hearings hearings) {
         int faultySensors = hearings.faultySensors();
         Fraction delta = hearings.spread();
-        Fraction one =
-                ScalarAlgorithms.fastConvergence(hearings.one(), faultySensors, delta).orElseThrow();
-        Fraction other =
-                ScalarAlgorithms.fastConvergence(hearings.other(), faultySensors, delta).orElseThrow();
+        Fraction one = ScalarAlgorithms.fastConvergence(hearings.one(), faultySensors, delta)
+                .orElseThrow();
+        Fraction other = ScalarAlgorithms.fastConvergence(hearings.other(), faultySensors, delta)
+                .orElseThrow();
         assertTrue(one.minus(other).abs().times(hearings.size()).compareTo(delta.times(2L * faultySensors)) <= 0);
         Fraction room = delta.times(faultySensors).dividedBy(hearings.size());
         assertTrue(one.compareTo(Collections.min(hearings.honest()).minus(room)) >= 0);

@@ -160,7 +160,8 @@ class HonestSensorsTest {
         assertEquals(Set.of(18, 19, 20, 21, 22, 25), convicted);
         assertTrue(broke.containsAll(convicted));
         assertTrue(
-                drifted.size() > 25, drifted::toString); // the rooms differ: reported to the owner, and held against nobody
+                drifted.size() > 25,
+                drifted::toString); // the rooms differ: reported to the owner, and held against nobody
     }
 
     /** Each row of the table in FUSION 9: the half-width, then the rounds that fuse by themselves and in a channel, and the alarmed sensors. */
