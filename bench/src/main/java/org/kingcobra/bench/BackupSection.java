@@ -16,7 +16,7 @@ import org.kingcobra.bft.Durability;
 final class BackupSection {
     private static final int ROUNDS = 3;
 
-    /** Far less than a replica has, and less than the state takes. */
+    /** This heap is far smaller than a replica's, and smaller than the state. */
     private static final int BACKUP_HEAP_MEGABYTES = 128;
 
     private static final double KEPT_PERCENT_MIN = 80;

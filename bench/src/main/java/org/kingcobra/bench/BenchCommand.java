@@ -32,13 +32,14 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "bench",
-        description =
-                "Measures rate, latency and the cost of a faulty leader, also beside Raft or for your own service.",
+        description = "Measures rate, latency and the cost of a faulty leader, also compared with Raft or for "
+                + "your own service.",
         subcommands = FaultsCommand.class,
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Standard output is three sentences and the table, or one JSON object. docs/bench.md says what each row means.",
+            "Standard output is three sentences and the table, or one JSON object. docs/bench.md "
+                    + "explains each row.",
             "",
             "Exit status: 0 if all was measured, 2 for wrong usage, 3 if a group fails."
         })
@@ -49,36 +50,38 @@ public final class BenchCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--quick", description = "shorter windows")
+    @Option(names = "--quick", description = "use shorter windows")
     private boolean quick;
 
-    @Option(names = "--window-millis", paramLabel = "M", description = "windows and warm-up of M ms each")
+    @Option(
+            names = "--window-millis",
+            paramLabel = "M",
+            description = "the length of each window and of the warm-up, in ms")
     private @Nullable Integer windowMillis;
 
-    @Option(names = "--windows", paramLabel = "N", description = "measured windows of each row")
+    @Option(names = "--windows", paramLabel = "N", description = "the number of measured windows for each row")
     private @Nullable Integer windows;
 
     @Option(
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "only these rows, or parts: summary, peers, sizes, embedded, slow-leader, terms, transfers, durable, batch1000, batch100, pipelined, "
-                            + "closed, idle, circulation, fuse, large-state, tls, async, join, inventory, backup, strangers")
+            description = "measure only these rows or parts: summary, peers, sizes, embedded, slow-leader, terms, "
+                    + "transfers, durable, batch1000, batch100, pipelined, closed, idle, circulation, fuse, "
+                    + "large-state, tls, async, join, inventory, backup, strangers")
     private List<String> only = List.of();
 
     @Option(
             names = "--engine",
             paramLabel = "NAME",
             defaultValue = "smart",
-            description = "of our group: smart or bftsmart; default ${DEFAULT-VALUE}")
+            description = "the ordering engine: smart or bftsmart (default: ${DEFAULT-VALUE})")
     private String engine;
 
     @Option(
             names = "--against",
             paramLabel = "BUILD",
-            description =
-                    "another build of KingCobra that takes turns with this one: a built checkout, or its class path")
+            description = "compare with another build of KingCobra: a built checkout, or its class path")
     private @Nullable String against;
 
     @Mixin
@@ -87,16 +90,19 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--html",
             paramLabel = "FILE",
-            description = "also draws throughput, latency and group sizes as one page")
+            description = "also draw throughput, latency and group sizes as one page")
     private @Nullable Path html;
 
-    @Option(names = "--coins", paramLabel = "N", description = "in the large ledgers; default 10,000,000")
+    @Option(
+            names = "--coins",
+            paramLabel = "N",
+            description = "the number of coins in the large ledgers (default: 10,000,000)")
     private @Nullable Integer coins;
 
-    @Option(names = "--json", description = "one JSON object instead of the table")
+    @Option(names = "--json", description = "print one JSON object instead of the table")
     private boolean json;
 
-    @Option(names = "--jmh", description = "the microbenchmarks of fusion and ledger instead")
+    @Option(names = "--jmh", description = "run the microbenchmarks of fusion and ledger instead")
     private boolean jmh;
 
     @Override
@@ -187,7 +193,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     private void expect(boolean condition, String expected) {
         if (!condition) {
-            throw new ParameterException(spec.commandLine(), "expected " + expected);
+            throw new ParameterException(spec.commandLine(), "invalid options: expected " + expected);
         }
     }
 

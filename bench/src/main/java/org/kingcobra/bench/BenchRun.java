@@ -19,14 +19,17 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
-/** The parts that the sections share: the measured group, and a bare group of the artifact that starts on first use. */
+/**
+ * One run of the benchmark. It holds the state that the sections share: the options, the figures, and a bare BFT-SMaRt
+ * group that starts on first use.
+ */
 final class BenchRun implements AutoCloseable {
     static final int REPLICAS = 4;
 
-    /** The most clients of the peer's that any section uses. */
+    /** The largest number of BFT-SMaRt clients that any section uses. */
     static final int BUNDLED_CLIENTS = 8;
 
-    /** As long as the peer's: a busy machine must not make anybody change leaders in the middle of a measurement. */
+    /** The same as the peer's, so that a busy machine causes no leader change during a measurement. */
     private static final int LEADER_TIMEOUT_MILLIS = 60_000;
 
     private final Scale scale;
@@ -44,7 +47,7 @@ final class BenchRun implements AutoCloseable {
         }
     }
 
-    /** The summary gets the three sentences as soon as they are known. */
+    /** The summary receives its three sentences as soon as they are known. */
     BenchRun(Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
         this.engine = engine;
         this.only = only;
@@ -79,7 +82,7 @@ final class BenchRun implements AutoCloseable {
         return figures;
     }
 
-    /** Ours comes last. */
+    /** Measures the entrants in turns. The last one is KingCobra. */
     List<BenchRow> contest(InterleavedRuns.Entrant... entrants) {
         return contest(scale.pace(), entrants);
     }

@@ -25,7 +25,7 @@ final class BrokerBaseline {
                 NAME, "the design notes' sample on a broker, not replicated", "messages", List.of(window), List.of());
     }
 
-    /** Our rows of ordered work, compared to it; all others as they are. */
+    /** Adds the ratio to the baseline to KingCobra's rows of ordered work. Other rows stay unchanged. */
     static BenchRow compared(BenchRow row) {
         return row.name().startsWith("ours-")
                 ? row.against(NAME, row().perSecond().median())

@@ -10,9 +10,9 @@ import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.ReplicaGroup;
 
 /**
- * Coins that go round among many people. A coin is drawn uniformly from all that are not in flight, and goes to a random
- * receiver. Its holder signs when they have a full command. The coin can be drawn again when the ledger has answered.
- * One thread draws.
+ * Coins that circulate among many people. A coin is drawn uniformly from all that are not in flight, and goes to a
+ * random receiver. Its holder signs when they have a full command. The coin can be drawn again when the ledger has
+ * answered. One thread draws.
  */
 final class Circulation implements Pipeline.Target {
     private static final int SEED = 256;
@@ -22,11 +22,11 @@ final class Circulation implements Pipeline.Target {
     private final CoinHolders holders;
     private final long[][] unsent;
     private final int[] unsentCounts;
-    /** By serial number minus 1: the coin's next transfer, with its holder in the receiver's place. */
+    /** By serial number minus 1: the coin's next transfer, with its holder in the receiver's field. */
     private final AtomicLongArray coins;
 
     Circulation(ReplicaGroup group, int people, int coinCount, int transfersPerCommand) {
-        // else all coins could come to wait for a command that never fills
+        // with fewer coins, all could end up in commands that never fill
         checkArgument(
                 coinsMin(people, transfersPerCommand) <= coinCount,
                 "expected at least %s coins, got %s",
@@ -43,7 +43,7 @@ final class Circulation implements Pipeline.Target {
         }
     }
 
-    /** For each person a command that is full and one that is filling. */
+    /** Each person needs one full command and one that is filling. */
     static long coinsMin(int people, int transfersPerCommand) {
         return 2L * people * transfersPerCommand;
     }

@@ -13,15 +13,15 @@ import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaGroup;
 
-/** Many coins among many people, every move signed by the coin's holder; nobody else takes part. */
+/** Measures many coins among many people. The coin's holder signs each move. This part has no peer. */
 final class CirculationSection {
     private static final int PEOPLE = 256;
 
     /** How transfers become envelopes. */
     private enum Way {
-        /** Each command carries so many transfers in columns, each envelope one command. */
+        /** Each command carries its transfers in columns, and each envelope carries one command. */
         COLUMNS(2_000, 64, 1, 2),
-        /** Each transfer is a call of its own; the client gathers what waits while its envelope is on its way. */
+        /** Each transfer is a separate call. The client batches the pending calls while an envelope is in flight. */
         CALLS(1, 128_000, 4_000, 1);
 
         private final int transfersPerCommand;
@@ -63,8 +63,8 @@ final class CirculationSection {
         if (!benchRun.wants(name)) {
             return Stream.empty();
         }
-        HeapBudget room = HeapBudget.here(BenchRun.REPLICAS);
-        int coins = room.coins(benchRun.scale().coins());
+        HeapBudget budget = HeapBudget.here(BenchRun.REPLICAS);
+        int coins = budget.coins(benchRun.scale().coins());
         WindowPlan wanted = benchRun.scale().circulationPace();
         if (coins < Circulation.coinsMin(PEOPLE, way.transfersPerCommand)) {
             throw new LoadFailedException("expected at least " + Circulation.coinsMin(PEOPLE, way.transfersPerCommand)
@@ -75,7 +75,7 @@ final class CirculationSection {
 
             benchRun.report("warming up " + name);
             double rate = load.run(wanted.warmupNanos()).perSecond();
-            int windows = room.windows(coins, rate, wanted);
+            int windows = budget.windows(coins, rate, wanted);
             WindowPlan pace = new WindowPlan(windows, wanted.windowMillis(), 0);
             return benchRun
                     .contest(pace, new Entrant(name, title(way, coins, windows, wanted), "transfers", load))

@@ -37,9 +37,9 @@ final class Comparison implements AutoCloseable {
      * The options from the command line.
      *
      * @param other the class path of another build of KingCobra
-     * @param serviceOptions that name a user's service; empty for the table that all systems run
+     * @param serviceOptions the options that name a user's service; empty for the table that all systems run
      * @param hasCurves whether to measure enough numbers of clients for a curve
-     * @param notices are for people, also where no progress is shown
+     * @param notices receives notes for the user, even if no progress is shown
      */
     record Settings(Optional<String> other, List<String> serviceOptions, boolean hasCurves, Consumer<String> notices) {}
 
@@ -185,7 +185,7 @@ final class Comparison implements AutoCloseable {
                                 build, "slow-" + suffix, GroupSpec.of(Kind.SLOW_LEADER, false), Traffic.ROTATION)));
     }
 
-    /** The price of changing a correct leader. */
+    /** Measures the cost of replacing a correct leader. */
     List<BenchRow> terms() {
         List<BenchRow> rows = contest(
                 "TLS, with fsync, " + waiting(CLIENTS_MAX) + ", for one term",

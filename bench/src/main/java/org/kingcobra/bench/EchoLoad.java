@@ -3,28 +3,28 @@ package org.kingcobra.bench;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.ClientOptions;
 
-/** How ordered operations are asked for, on our side and on the peer's alike. */
+/** The shape of a load of ordered operations, for KingCobra and for the peer. */
 enum EchoLoad {
     CLOSED(1, 1),
     PIPELINED(1, 64),
     BATCH_100(100, 10),
-    /** Few in flight: with 1 KiB an operation each is a megabyte. */
+    /** Few requests are in flight, because with 1 KiB an operation each has a megabyte. */
     BATCH_1000(1_000, 2);
 
-    /** Clients of a pipelined load. */
+    /** The number of clients of a pipelined load. */
     static final int CLIENTS = 4;
 
     private static final int ENVELOPE_BYTES = 2 << 20;
 
-    /** Long enough that a busy machine makes nobody send twice. */
+    /** This is long enough that a busy machine causes no retransmission. */
     private static final int RETRY_MILLIS = 10_000;
 
     private static final int TIMEOUT_MILLIS = 60_000;
 
-    /** Operations that one ordered request carries. */
+    /** The number of operations in one ordered request. */
     final int operations;
 
-    /** Ordered requests that each client keeps unanswered. */
+    /** The number of ordered requests that each client keeps in flight. */
     private final int inFlight;
 
     EchoLoad(int operations, int inFlight) {
@@ -36,18 +36,21 @@ enum EchoLoad {
         return new ClientOptions(inFlight, operations, ENVELOPE_BYTES, 0, RETRY_MILLIS, TIMEOUT_MILLIS);
     }
 
-    /** What our clients are asked for: single operations, which they gather themselves, the next envelope while others fly. */
+    /**
+     * The load of KingCobra's clients: single operations, which the client batches while earlier envelopes are in
+     * flight.
+     */
     Pipeline.Shape ours() {
         int waiting = operations == 1 ? 0 : operations;
         return new Pipeline.Shape(CLIENTS, inFlight * operations + waiting, 1);
     }
 
-    /** What the bare artifact is asked for: requests that somebody has filled already. */
+    /** The load of the bare artifact: requests that are already batched. */
     Pipeline.Shape peers() {
         return new Pipeline.Shape(CLIENTS, inFlight, operations);
     }
 
-    /** The body of a request with all its operations, each with its length before it if they are several. */
+    /** The body of a request. If it has several operations, each is preceded by its length. */
     byte[] body(int payloadBytes) {
         int bytes = operations == 1 ? payloadBytes : Math.multiplyExact(operations, payloadBytes + Integer.BYTES);
         return new byte[bytes];

@@ -30,7 +30,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 
-/** Ordered operations that do nothing, through our own client and signed, beside the bare artifact. */
+/** Measures signed no-op operations through KingCobra's client, beside the bare artifact. */
 final class EchoSection {
     private static final List<Integer> PAYLOAD_BYTES = List.of(0, 1_024);
     private static final String UNIT = "operations";
@@ -155,7 +155,7 @@ final class EchoSection {
         return bytes == 0 ? "0 B" : bytes / 1_024 + " KiB";
     }
 
-    /** Answers what it is asked, and keeps nothing. */
+    /** Returns each command unchanged, and has no state. */
     static final class EchoService implements Service {
         static final int TAG = 1;
 

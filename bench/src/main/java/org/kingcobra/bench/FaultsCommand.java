@@ -29,14 +29,14 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "faults",
-        description = "Kills, freezes and wipes four replica processes under load, and measures what clients notice.",
+        description = "Kills, freezes and wipes four replica processes under load, and measures the effect on clients.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
-            "docs/failover.md says what each figure means.",
+            "docs/failover.md explains each figure.",
             "",
-            "Exit status: 0 all was measured, 1 if anything was lost or done twice,",
+            "Exit status: 0 if all was measured, 1 if anything was lost or done twice,",
             "2 for wrong usage, 3 if an operation fails or a replica does not come back."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -48,14 +48,14 @@ final class FaultsCommand implements Callable<Integer> {
             names = "--count",
             paramLabel = "N",
             defaultValue = "20",
-            description = "of faults; default ${DEFAULT-VALUE}")
+            description = "the number of faults (default: ${DEFAULT-VALUE})")
     private int count;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
             defaultValue = "1",
-            description = "draws the faults; default ${DEFAULT-VALUE}")
+            description = "the random seed of the faults (default: ${DEFAULT-VALUE})")
     private long seed;
 
     @Option(
@@ -63,34 +63,35 @@ final class FaultsCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "KIND",
             defaultValue = "KILL,SIGSTOP,WIPE",
-            description = "some of ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
+            description = "the kinds of faults, from ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
     private List<Kind> kinds;
 
     @Option(
             names = "--sigstop-seconds",
             paramLabel = "S",
             defaultValue = "60",
-            description = "the longest SIGSTOP; default ${DEFAULT-VALUE}")
+            description = "the longest SIGSTOP (default: ${DEFAULT-VALUE})")
     private int sigstopSeconds;
 
     @Option(
             names = "--load-percent",
             paramLabel = "P",
             defaultValue = "60",
-            description = "of the measured peak; default ${DEFAULT-VALUE}")
+            description = "the load, in percent of the measured peak (default: ${DEFAULT-VALUE})")
     private int loadPercent;
 
     @Option(
             names = "--warmup-seconds",
             paramLabel = "S",
             defaultValue = "60",
-            description = "before the peak is measured; default ${DEFAULT-VALUE}")
+            description = "the warm-up before the peak is measured (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Override
     public Integer call() {
         if (Ints.min(count, sigstopSeconds, loadPercent, warmupSeconds) < 1) {
-            throw new ParameterException(spec.commandLine(), "expected a count, seconds and percent of at least 1");
+            throw new ParameterException(
+                    spec.commandLine(), "invalid options: expected a count, seconds and percent of at least 1");
         }
         try (ProcessGroup group = new ProcessGroup(ProcessSection.class, Durability.DURABLE)) {
             var unused = group.startAll();
@@ -167,7 +168,7 @@ final class FaultsCommand implements Callable<Integer> {
                 .ifPresent(most -> figures.add(Figure.of("pause at a planned stop, longest", most, "ms")
                         .atMost(10)));
         figures.add(Figure.of(
-                        "level again, slowest",
+                        "time to catch up, longest",
                         costs.stream().mapToDouble(Cost::levelSeconds).max().orElseThrow(),
                         "s")
                 .atMost(10));

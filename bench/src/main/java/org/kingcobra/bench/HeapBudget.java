@@ -7,16 +7,16 @@ import java.util.concurrent.TimeUnit;
 import org.kingcobra.bench.measure.WindowPlan;
 
 /**
- * How much of a ledger the heap holds in all replicas together. Coins stay, and every transfer leaves a hop that stays: better fewer
- * of them, and say so, than no table at all.
+ * Computes how large a ledger fits into the heap, for all replicas together. Each coin and each hop stays in memory. On
+ * a small heap the benchmark uses fewer of them and reports that.
  */
 record HeapBudget(long heapBytes, int replicas) {
-    /** Its columns (16), the hop by which it was minted (32), and what grows by doubling. */
+    /** A coin's columns (16 bytes), the hop that minted it (32 bytes), and the slack of arrays that double. */
     static final int BYTES_PER_COIN = 64;
 
     static final int BYTES_PER_HOP = 32;
 
-    /** Of what the ledgers may take; the rest is for collecting garbage, and for what is on its way. */
+    /** The ledgers' share of the heap. The rest is for garbage collection and for messages in flight. */
     private static final int PERCENT = 70;
 
     /** The rate may still rise when the warm-up is over. */
@@ -34,12 +34,14 @@ record HeapBudget(long heapBytes, int replicas) {
         return heapBytes / 100 * PERCENT / replicas;
     }
 
-    /** As many coins as wanted, or as take half of the room. */
+    /** The wanted number of coins, limited to half of the budget. */
     int coins(int wanted) {
         return Math.min(wanted, Ints.saturatedCast(bytes() / 2 / BYTES_PER_COIN));
     }
 
-    /** As many windows as wanted, or as fit if transfers go on at this rate after a warm-up; at least one. */
+    /**
+     * The wanted number of windows, limited to those whose hops fit at this rate after the warm-up. It is at least one.
+     */
     int windows(int coins, double transfersPerSecond, WindowPlan wanted) {
         double hops = (bytes() - (double) coins * BYTES_PER_COIN) / BYTES_PER_HOP;
         double seconds = hops / (transfersPerSecond * RISE);

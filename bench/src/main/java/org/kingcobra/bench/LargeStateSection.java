@@ -37,7 +37,10 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 
-/** A million counters in mode DURABLE, of which one client changes one at a time: what a command costs, checkpoints included. */
+/**
+ * Measures the cost of a command, including checkpoints, on a million counters in mode DURABLE. One client changes one
+ * counter at a time.
+ */
 final class LargeStateSection {
     private static final int KEYS_MAX = 1_000_000;
     private static final int KEYS_A_COMMAND = 1_000;
@@ -132,7 +135,7 @@ final class LargeStateSection {
         return new Window(WINDOW_COMMANDS, System.nanoTime() - startNanos, latencies, Window.NOT_MEASURED);
     }
 
-    /** All that this process has written so far. Only Linux reports it. */
+    /** The bytes that this process has written so far. Only Linux reports them. */
     private static OptionalLong writtenBytes() {
         try {
             return Files.readAllLines(PROCESS_IO).stream()

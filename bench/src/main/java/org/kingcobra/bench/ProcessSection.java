@@ -35,11 +35,14 @@ import org.kingcobra.bft.model.Identity;
 
 /** The parts of the table that run four replica processes. Each process gets its services from this class. */
 public final class ProcessSection implements Supplier<List<Mount>> {
-    /** The default retries, and time enough for all replicas to start again. */
+    /** The default retries, with enough time for all replicas to restart. */
     static final ClientOptions UNDER_FAULTS =
             EchoLoad.PIPELINED.clientOptions().withTimeouts(ClientOptions.DEFAULT.retryMillis(), 180_000);
 
-    /** Each process compiles the code for itself, so they need longer than an embedded group. For all rows together. */
+    /**
+     * The warm-up for all rows together. Each process compiles its own code, so they need longer than an embedded
+     * group.
+     */
     private static final int WARMUP_WINDOWS = 45;
 
     private static final double SHARE_OF_PEAK = 0.6;
@@ -49,7 +52,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         return List.of(EchoService.mount(), CoinHolders.ledger(), NumberedLoad.mount());
     }
 
-    /** Operations a second, over a third of the warm-up's time after it. */
+    /** Warms up, then measures operations a second for a third of the warm-up's time. */
     static double peak(Load load, Duration warmup) {
         var unused = load.run(warmup.toNanos());
         return load.run(warmup.toNanos() / 3).perSecond();
@@ -84,8 +87,9 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         }
     }
 
-    private static List<Entrant> entrants(String place, Durability durability, Function<Identity, Client> connect) {
-        String prefix = durability == Durability.ASYNC ? place + "async-" : place;
+    private static List<Entrant> entrants(
+            String deployment, Durability durability, Function<Identity, Client> connect) {
+        String prefix = durability == Durability.ASYNC ? deployment + "async-" : deployment;
         List<Client> clients = Stream.generate(Identities::generate)
                 .limit(EchoLoad.CLIENTS)
                 .map(connect)

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bft.Durability;
 
-/** The parts of the table, in the order in which they are measured: latency comes after the loads that get its code compiled. */
+/** The parts of the table, in the order of measurement. Latency comes after the loads that warm up its code. */
 enum Section {
     SUMMARY("(other|kingcobra)-tls-(1|4|16|64)|kingcobra-(crash|timely-rotation|slow-rotation)"),
     PIPELINED("(injected|bundled|ours)-1-(0|1024)"),

@@ -81,7 +81,7 @@ final class StrangerFlood implements AutoCloseable {
         CountDownLatch answered = new CountDownLatch(replicas.size());
         replicas.forEach(replica -> threads.execute(() -> flood(replica, answered)));
         if (!Uninterruptibles.awaitUninterruptibly(answered, TIMEOUT)) {
-            throw new LoadFailedException("expected each replica to answer the stranger's HELLO");
+            throw new LoadFailedException("a replica did not answer the unlisted client's HELLO");
         }
     }
 
@@ -152,10 +152,10 @@ final class StrangerFlood implements AutoCloseable {
                 socket.close();
             }
         } catch (IOException e) {
-            throw new LoadFailedException("expected to close the stranger's sockets: " + e, e);
+            throw new LoadFailedException("cannot close the stranger's sockets: " + e, e);
         }
         if (!Uninterruptibles.awaitTerminationUninterruptibly(threads, TIMEOUT)) {
-            throw new LoadFailedException("expected the stranger's threads to end");
+            throw new LoadFailedException("the unlisted client's threads did not end");
         }
     }
 }

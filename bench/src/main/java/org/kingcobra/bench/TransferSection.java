@@ -16,8 +16,8 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
 /**
- * Coins that change hands: thousands of transfers in one signed envelope, or every transfer signed alone. The artifact
- * orders requests of the same size and does not look into them.
+ * Measures coin transfers: thousands in one signed envelope, or each signed alone. The artifact orders requests of the
+ * same size without reading them.
  */
 final class TransferSection {
     static final String UNIT = "transfers";
@@ -31,10 +31,10 @@ final class TransferSection {
     static List<BenchRow> inMemory(BenchRun benchRun) {
         List<BenchRow> rows = new ArrayList<>();
         try (ReplicaGroup group = benchRun.group(EchoLoad.PIPELINED.clientOptions(), CoinHolders.ledger())) {
-            Wallets purses = new Wallets(group::client, COINS);
+            Wallets wallets = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
                 String name = "transfers-" + shape.operations();
-                byte[] body = new byte[purses.bytesOf(shape.operations())];
+                byte[] body = new byte[wallets.bytesOf(shape.operations())];
                 Load injected =
                         Load.lazy(() -> new Pipeline(shape, benchRun.injector().sending(body, EchoLoad.CLIENTS)));
                 rows.addAll(benchRun.contest(
@@ -43,7 +43,7 @@ final class TransferSection {
                                 "ours-" + name,
                                 title(shape),
                                 UNIT,
-                                new Pipeline(shape, purses.moving(shape.operations())))));
+                                new Pipeline(shape, wallets.moving(shape.operations())))));
             }
         }
         return rows;
@@ -61,13 +61,13 @@ final class TransferSection {
                         BenchRun.REPLICAS,
                         options.withFolder(folder.path(), Durability.DURABLE),
                         CoinHolders.ledger())) {
-            Wallets purses = new Wallets(group::client, COINS);
+            Wallets wallets = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
                 rows.addAll(benchRun.contest(new Entrant(
                         "ours-durable-" + shape.operations(),
                         title(shape) + ", DURABLE on " + folder.fileSystem(),
                         UNIT,
-                        new Pipeline(shape, purses.moving(shape.operations())))));
+                        new Pipeline(shape, wallets.moving(shape.operations())))));
             }
         }
         return rows;

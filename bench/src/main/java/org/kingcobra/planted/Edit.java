@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 /**
  * One change to a source.
  *
- * @param type the class whose source it is, by its full name
- * @param shipped a text that stands in the source exactly once, however it is indented or wrapped
- * @param planted what stands there instead
+ * @param type the full name of the patched class
+ * @param shipped a text that occurs in the source exactly once, ignoring white space
+ * @param planted its replacement
  */
 public record Edit(String type, String shipped, String planted) {
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
@@ -20,7 +20,7 @@ public record Edit(String type, String shipped, String planted) {
         checkArgument(!shipped.isBlank() && !shipped.equals(planted), "expected a change to %s", type);
     }
 
-    /** The source with the change; one in which the shipped text is not there exactly once is refused. */
+    /** Returns the changed source. It fails unless the shipped text occurs exactly once. */
     public String applyTo(String source) {
         Matcher place = Pattern.compile(TOKEN.matcher(shipped)
                         .results()

@@ -4,7 +4,7 @@ import static org.kingcobra.planted.PlantedBug.bug;
 
 import java.util.List;
 
-/** Slips around consensus: in reconfiguration, log cuts, reads, admission and boots. */
+/** Bugs around consensus: in reconfiguration, log cuts, reads, admission and boots. */
 final class OperationBugs {
     private static final String INTERNAL = "org.kingcobra.bft.internal.";
 

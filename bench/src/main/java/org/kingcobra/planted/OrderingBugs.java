@@ -4,7 +4,7 @@ import static org.kingcobra.planted.PlantedBug.bug;
 
 import java.util.List;
 
-/** Slips in the ordering protocol: votes, certificates, the leader change. */
+/** Bugs in the ordering protocol: votes, certificates, the leader change. */
 final class OrderingBugs {
     private static final String ORDER = "org.kingcobra.bft.internal.order.";
     private static final String MESSAGE = "org.kingcobra.bft.internal.message.";
@@ -72,7 +72,7 @@ final class OrderingBugs {
                         .among(6),
                 bug(
                         "votes-beyond-the-window",
-                        "a replica votes although it has not executed what is a window before",
+                        "a replica votes although it has not executed the batch one window earlier",
                         in("Instances", " && sequence <= executed + settings.window()", "")),
                 bug(
                         "votes-before-the-sync",
@@ -94,7 +94,7 @@ final class OrderingBugs {
                                 ".isPresent();")),
                 bug(
                         "forged-envelopes-forgiven",
-                        "a leader that proposes what no client has signed is left, and not reported",
+                        "a leader that proposes an unsigned envelope is replaced, but not reported",
                         in(
                                 "Voting",
                                 "leaderChange.accuse(new Evidence.ForgedEnvelope(proposed, batch, state.validation.forgedEnvelope(batch)));",
@@ -108,11 +108,11 @@ final class OrderingBugs {
                                 "state.broadcast(new Message.VoteMessage(write));\n        state.emit(new Effect.Append(new LogRecord.Wrote(write, batch.get())));")),
                 bug(
                         "checkpoint-leaves-before-its-decisions",
-                        "a CHECKPOINT is sent before the log holds what led to it",
+                        "a CHECKPOINT is sent before the log holds the decisions that led to it",
                         in("Effect", "return message instanceof Message.Checkpoint;", "return false;")),
                 bug(
                         "skips-an-undecided-sequence",
-                        "what is decided is delivered although something before it is not",
+                        "a decided batch is delivered although an earlier one is undecided",
                         in(
                                 "Voting",
                                 ".find(state.instances.delivered() + 1)",
@@ -123,7 +123,7 @@ final class OrderingBugs {
         return List.of(
                 bug(
                         "lock-missing-in-stopdata",
-                        "a STOPDATA tells of decisions, not of locks",
+                        "a STOPDATA reports decisions, but no locks",
                         in("LeaderChange", ".or(() -> instance.lock().filter(this::isOfThisMembership))", "")),
                 bug(
                         "sync-forgets-locks",
@@ -175,7 +175,7 @@ final class OrderingBugs {
                                 "")),
                 bug(
                         "silent-new-leader-waited-for",
-                        "a leader that does not start its regency is never left",
+                        "a leader that does not start its regency is never replaced",
                         in("FailureDetector", "return timeout.startByMicros();", "return NEVER;")));
     }
 
@@ -188,7 +188,7 @@ final class OrderingBugs {
                                 "org.kingcobra.bft.internal.client.FastRead", ".skip(quorum - 1L)", ".map(any -> 0L)")),
                 bug(
                         "read-mark-without-accepts",
-                        "a replica tells a reader how far it has executed, and not how far it has voted",
+                        "a replica reports to a reader its last executed sequence, and not its last vote",
                         in(
                                 "OrderState",
                                 "accepted = instance.ownAccept().isPresent() ? instance.sequence : accepted;",

@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * A slip that a programmer might make in a shipped class.
+ * A mistake that a programmer might make in a shipped class.
  *
- * @param name for the table: words joined by hyphens
- * @param slip what the patched class does wrong
- * @param replicas the size of the group in which it can be seen
+ * @param name words joined by hyphens
+ * @param slip describes the defect of the patched class
+ * @param replicas the size of the group in which it shows
  * @param needsReconfiguration whether it shows only in the schedules of {@code sim run --reconfigure}
- * @param edits what is changed, in order
+ * @param edits the changes, in order
  */
 public record PlantedBug(String name, String slip, int replicas, boolean needsReconfiguration, List<Edit> edits) {
     public PlantedBug {

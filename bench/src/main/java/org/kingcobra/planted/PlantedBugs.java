@@ -3,7 +3,7 @@ package org.kingcobra.planted;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 
-/** All bugs there are to plant. */
+/** The list of all planted bugs. */
 public final class PlantedBugs {
     public static final List<PlantedBug> ALL = ImmutableList.<PlantedBug>builder()
             .addAll(OrderingBugs.certificates())

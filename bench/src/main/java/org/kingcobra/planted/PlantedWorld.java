@@ -6,9 +6,9 @@ import org.kingcobra.sim.internal.timeline.ReportText;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** The simulator as it is, whatever classes it runs on. */
+/** The simulator, running on the shipped or on patched classes. */
 public final class PlantedWorld implements World {
-    /** Runs that a plan's shrinking may take. */
+    /** The maximum number of runs for shrinking one plan. */
     private static final int SHRINKING_RUNS_MAX = 400;
 
     @Override

@@ -4,7 +4,7 @@ import static org.kingcobra.planted.PlantedBug.bug;
 
 import java.util.List;
 
-/** Slips in what a replica remembers, and in how it gets what it has missed. */
+/** Bugs in a replica's durable state, and in its catching up. */
 final class RecoveryBugs {
     private static final String ORDER = "org.kingcobra.bft.internal.order.";
     private static final String TRANSFER = "org.kingcobra.bft.internal.transfer.";
@@ -15,11 +15,11 @@ final class RecoveryBugs {
         return List.of(
                 bug(
                         "write-forgotten-at-restart",
-                        "after a restart a replica does not know what it wrote",
+                        "after a restart a replica has forgotten its WRITEs",
                         new Edit(ORDER + "PastVotes", "instance.recallWrite(entry.write());", "")),
                 bug(
                         "lock-forgotten-at-restart",
-                        "after a restart a replica does not know what it accepted",
+                        "after a restart a replica has forgotten its ACCEPTs",
                         new Edit(
                                 ORDER + "PastVotes",
                                 ".ifPresent(instance -> instance.recallAccept(entry.accept(), entry.lock()));",
@@ -70,14 +70,14 @@ final class RecoveryBugs {
         return List.of(
                 bug(
                         "state-without-room-forgotten",
-                        "a replica goes on from a state of others for which its disk has no room",
+                        "a replica continues from a transferred state that does not fit on its disk",
                         new Edit(
                                 "org.kingcobra.bft.internal.log.WriteBarrier",
                                 "unwritten.add(() -> write(state));",
                                 "unwritten.add(() -> write(state) || true);")),
                 bug(
                         "decision-of-a-peer-believed",
-                        "a decision that a peer sends is taken without its certificate being checked",
+                        "a peer's decision is accepted without a check of its certificate",
                         new Edit(
                                 ORDER + "Retransmission",
                                 "state.requireValid(certificate, SignedKind.ACCEPT)",
@@ -91,14 +91,14 @@ final class RecoveryBugs {
                                 "")),
                 bug(
                         "manifest-not-verified",
-                        "a donor's list of chunks is taken as it is",
+                        "a donor's list of chunks is not verified",
                         new Edit(
                                 TRANSFER + "Download",
                                 "if (answer.manifest().digest().equals(target.digest())) {",
                                 "if (answer.sequence() == target.sequence()) {")),
                 bug(
                         "chunk-not-verified",
-                        "a chunk of a state is taken as its donor gives it",
+                        "a donor's chunk of a state is not verified",
                         new Edit(
                                 TRANSFER + "Download",
                                 "if (Digest.of(answer.bytes()).equals(expected)) {",
@@ -112,7 +112,7 @@ final class RecoveryBugs {
                                 "Math.addExact(sequence, 1)")),
                 bug(
                         "membership-begins-one-early",
-                        "a membership decides one sequence before everybody can know of it",
+                        "a membership decides one sequence before all replicas can know of it",
                         new Edit(
                                 "org.kingcobra.bft.internal.execution.Memberships",
                                 "Math.addExact(sequence, rules.window())",

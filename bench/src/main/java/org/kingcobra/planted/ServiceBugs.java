@@ -4,7 +4,7 @@ import static org.kingcobra.planted.PlantedBug.bug;
 
 import java.util.List;
 
-/** Slips in the replica's host and in the services on it. */
+/** Bugs in the execution of batches and in the services. */
 final class ServiceBugs {
     private static final String HOST = "org.kingcobra.bft.internal.execution.";
     private static final String REQUEST = "org.kingcobra.request.";
@@ -16,25 +16,25 @@ final class ServiceBugs {
         return List.of(
                 bug(
                         "forged-command-executed",
-                        "an envelope's signature need only be there",
+                        "an envelope's signature is required, but not verified",
                         in(
                                 "EnvelopeCheck",
                                 "return signatures.verify(form.envelope().client(), signed, form.signed().getSignature());",
                                 "return !form.signed().getSignature().isEmpty();")),
                 bug(
                         "false-answers-forgiven",
-                        "a client does not look for answers that contradict the one that it believes",
+                        "a client does not check for answers that contradict the accepted one",
                         new Edit(
                                 "org.kingcobra.bft.internal.client.ReplyCollector",
                                 "return accepted().map(contradictions::find).orElse(List.of());",
                                 "return List.of();")),
                 bug(
                         "command-executed-again",
-                        "that an operation was executed is not remembered",
+                        "the execution of an operation is not recorded",
                         in("EnvelopeExecution", "run.ifPresent(window::remember);", "")),
                 bug(
                         "floor-not-kept",
-                        "a client's lower floor takes the place of a higher one",
+                        "a client's lower floor replaces a higher one",
                         in("ClientWindow", "if (newFloor > floor) {", "if (newFloor != floor) {")),
                 bug(
                         "order-of-arrival-in-state",
@@ -51,7 +51,7 @@ final class ServiceBugs {
                         in("ClientTable", "opened = Math.max(opened, restored.lastActive());", "")),
                 bug(
                         "forgotten-client-acts-again",
-                        "what a client did that lost its place to others can be done once more",
+                        "the operations of a client that was evicted from the client table can be executed again",
                         in("ClientTable", "anybody.raiseFloor(drop(idle));", "drop(idle);")));
     }
 
@@ -59,7 +59,7 @@ final class ServiceBugs {
         return List.of(
                 bug(
                         "forgotten-instance-acts-again",
-                        "an instance that lost its place to another of its key can execute its operations again",
+                        "an instance that another instance of its key has evicted can execute its operations again",
                         in(
                                 "ClientTable",
                                 "return drop(Collections.min(windowsOf(key), IDLE_FIRST));",
@@ -73,14 +73,14 @@ final class ServiceBugs {
                                 "windows.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()));")),
                 bug(
                         "validity-of-now",
-                        "a batch is judged by the state of now, not by that of a window before it",
+                        "a batch is validated against the current state, not against that of one window earlier",
                         in(
                                 "BatchValidation",
                                 "&& !executor.get().wasSpentFor(sequence, valid))",
                                 "&& !executor.get().isSpent(valid))")),
                 bug(
                         "time-of-one-clock",
-                        "agreed time is what the clock shows that is furthest ahead",
+                        "agreed time follows the clock that is furthest ahead",
                         new Edit(
                                 "org.kingcobra.bft.internal.execution.AgreedTime",
                                 "descending.get(new GroupSize(readings.size()).f())",
@@ -109,7 +109,7 @@ final class ServiceBugs {
         return List.of(
                 bug(
                         "live-coin-reaped",
-                        "the reaper takes a place in its list for a serial number",
+                        "the reaper mistakes a position in its list for a serial number",
                         new Edit("org.kingcobra.mac.Reaper", "int coin = retired.get(i);", "int coin = i + 1;"),
                         new Edit(
                                 "org.kingcobra.mac.internal.ledger.Coins",
@@ -124,21 +124,21 @@ final class ServiceBugs {
                                 "if (signer == 0) {")),
                 bug(
                         "one-sensor-too-few-agrees",
-                        "a point is fused that a lie and no honest reading may cover",
+                        "a point is fused although only faulty readings may cover it",
                         new Edit(
                                 "org.kingcobra.fusion.FusionParameters",
                                 "return sensors - tau;",
                                 "return sensors - tau - 1;")),
                 bug(
                         "reading-beyond-the-others-is-broken",
-                        "a reading that reaches beyond what the others agree on passes for one that meets none of them",
+                        "a reading that extends beyond the agreed interval counts as missing it",
                         new Edit(
                                 "org.kingcobra.fusion.service.SensorStatistics",
                                 "boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());",
                                 "boolean isBroken = !others.contains(reading);")));
     }
 
-    /** In what services do over time, and what they owe to whom. */
+    /** Bugs in the services' deadlines and escrows. */
     static List<PlantedBug> deadlines() {
         return List.of(
                 bug(
@@ -165,7 +165,7 @@ final class ServiceBugs {
                                         + " : escrows.refund(id, escrow);")),
                 bug(
                         "queue-place-not-given-back",
-                        "an item that was acknowledged still takes a place in its queue",
+                        "an acknowledged item still counts against its queue's capacity",
                         new Edit(
                                 REQUEST + "Queues",
                                 "queues.replace(command.queue(), queue.without(item.body()));",
@@ -190,7 +190,7 @@ final class ServiceBugs {
                         new Edit(REQUEST + "Payments", "terms.deadlineMicros() + disputeMicros", "call.nowMicros()")));
     }
 
-    /** In the steps of a case. */
+    /** Bugs in the steps of a case. */
     static List<PlantedBug> cases() {
         return List.of(
                 bug(
@@ -222,14 +222,14 @@ final class ServiceBugs {
                         new Edit(COURT + "Panel", "count(Vote.UPHOLD) > seats()", "count(Vote.UPHOLD) >= seats()")),
                 bug(
                         "stage-never-ends",
-                        "a silent panel is waited for again and again",
+                        "the deadline of a silent panel is extended again and again",
                         new Edit(
                                 COURT + "Procedure",
                                 "case SEAL -> endSealing(open, call);",
                                 "case SEAL -> cases.begin(open, open.awaited().isEmpty() ? Phase.REVEAL : Phase.SEAL, call);")));
     }
 
-    /** In the consequences of a verdict. */
+    /** Bugs in the consequences of a verdict. */
     static List<PlantedBug> verdicts() {
         return List.of(
                 bug(

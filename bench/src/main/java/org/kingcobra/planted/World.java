@@ -3,17 +3,17 @@ package org.kingcobra.planted;
 import java.util.List;
 
 /**
- * The simulator as seen from outside its classes, which may be patched ones: only types of the JDK cross the border, since every
- * other type exists once on each side. May be used by many threads.
+ * The simulator's interface across class loaders. It uses only types of the JDK, because every other type exists once
+ * on each side. It is safe to use from any thread.
  */
 public interface World {
-    /** What a schedule violates, given as a replay string, a line each. */
+    /** The violations of the schedule with this replay string, one line each. */
     List<String> violations(String replay);
 
-    /** All that is told of a run, a line each; the first says whether it violates something. */
+    /** The lines of a run's report. The first says whether the run violated an invariant. */
     List<String> report(String replay);
 
-    /** A schedule that violates the same in fewer faults, as a replay string. */
+    /** The replay string of a schedule that violates the same invariant with fewer faults. */
     String shrunk(String replay);
 
     /** How many faults the schedule has. */

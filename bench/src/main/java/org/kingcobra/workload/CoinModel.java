@@ -19,12 +19,14 @@ import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
-/** The ledger written a second time, with an object for each coin: who holds it, how often it has moved, whether it is gone. */
+/**
+ * A reference model of the ledger. It has an object for each coin, with its holder, its number of moves and its state.
+ */
 final class CoinModel {
-    /** From one run of the reaper to the next at least. */
+    /** The minimum time between two runs of the reaper. */
     private static final long REAPER_INTERVAL_MICROS = 10_000_000;
 
-    /** A coin as it should be. */
+    /** The expected state of a coin. */
     static final class Coin {
         private final long value;
         private ClientId holder;
@@ -36,7 +38,7 @@ final class CoinModel {
             this.holder = holder;
         }
 
-        /** Nobody once it is retired. */
+        /** A retired coin has no holder. */
         Optional<ClientId> owner() {
             return retired ? Optional.empty() : Optional.of(holder);
         }
@@ -55,7 +57,7 @@ final class CoinModel {
         this.mint = mint;
     }
 
-    /** The batch that it was told of last. */
+    /** The last batch that the model has seen. */
     long sequence() {
         return sequence;
     }
@@ -80,7 +82,7 @@ final class CoinModel {
         return reaped;
     }
 
-    /** What a command that changes something must answer; of refusals and questions, nothing is said. */
+    /** The expected answer to a command that changes the state. Refusals and queries are not checked. */
     Optional<Reply> apply(int service, Ordered command) {
         sequence = command.sequence();
         ByteString payload = command.payload();
@@ -115,7 +117,7 @@ final class CoinModel {
         return Optional.of(done(new Minted(first, asked.count())));
     }
 
-    /** Of one coin. */
+    /** Applies the move of one coin. */
     private Optional<Reply> transfer(Transfer asked, ClientId signer) {
         Optional<Coin> coin = held(asked.getCoins(0), asked.getHops(0), signer);
         coin.ifPresent(moving -> {
@@ -143,7 +145,7 @@ final class CoinModel {
         return count;
     }
 
-    /** The ledger reaps by itself when time passes, now and then. */
+    /** The ledger also reaps periodically as time passes. */
     void onTime(long agreedTimeMicros) {
         if (agreedTimeMicros >= nextReapMicros) {
             reap();

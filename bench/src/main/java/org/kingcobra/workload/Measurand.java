@@ -2,7 +2,7 @@ package org.kingcobra.workload;
 
 import org.kingcobra.fusion.Interval;
 
-/** A quantity that changes from round to round, and what an honest sensor reads of it: the same whenever it looks. */
+/** A quantity that changes from round to round. An honest sensor gets the same reading each time within a round. */
 final class Measurand {
     /** No honest interval is wider. */
     static final int WIDTH_MAX = 100;
@@ -16,7 +16,7 @@ final class Measurand {
         return Math.floorMod(round * 377, RANGE);
     }
 
-    /** With the truth in it, though seldom in the middle. */
+    /** An interval that contains the true value, though seldom in its middle. */
     static Interval read(int sensor, long round) {
         long below = Math.floorMod(31L * sensor + 17 * round, WIDTH_MAX / 2);
         long above = Math.floorMod(13L * sensor + 29 * round, WIDTH_MAX / 2);

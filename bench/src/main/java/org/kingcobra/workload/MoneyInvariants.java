@@ -14,14 +14,17 @@ import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
-/** I4, each coin is where its spends have brought it, and I5, what was minted is held or gone: after every batch. */
+/**
+ * Checks two invariants after every batch. I4: each coin is with the receiver of its last spend. I5: each minted coin
+ * is held or retired.
+ */
 final class MoneyInvariants implements Check {
-    private final CoinModel book;
+    private final CoinModel model;
     private final Violations findings;
     private long checked;
 
-    MoneyInvariants(CoinModel book, Violations findings) {
-        this.book = book;
+    MoneyInvariants(CoinModel model, Violations findings) {
+        this.model = model;
         this.findings = findings;
     }
 
@@ -35,7 +38,7 @@ final class MoneyInvariants implements Check {
     }
 
     private void onExecuted(Executed event) {
-        if (event.sequence() == book.sequence() && event.sequence() > checked) {
+        if (event.sequence() == model.sequence() && event.sequence() > checked) {
             checked = event.sequence();
             Ledger ledger = event.host().service(Ledger.class);
             conservation(event, ledger.supply());
@@ -45,23 +48,23 @@ final class MoneyInvariants implements Check {
 
     private void conservation(Executed event, Supply supply) {
         boolean kept = supply.isConserved()
-                && supply.minted() == book.minted()
-                && supply.retired() == book.retired()
-                && supply.reaped() == book.reaped();
+                && supply.minted() == model.minted()
+                && supply.retired() == model.retired()
+                && supply.reaped() == model.reaped();
         if (!kept) {
             add(
                     "I5",
                     event,
-                    "minted " + book.minted() + ", retired " + book.retired() + " and reaped " + book.reaped()
+                    "minted " + model.minted() + ", retired " + model.retired() + " and reaped " + model.reaped()
                             + " by what was ordered, and the ledger says " + supply);
         }
     }
 
     private void noDoubleSpend(Executed event, Ledger ledger) {
-        for (int serial = 1; serial <= book.coins(); serial++) {
+        for (int serial = 1; serial <= model.coins(); serial++) {
             CoinId coin = new CoinId(serial);
             Optional<ClientId> owner = ledger.owner(coin);
-            Optional<ClientId> expected = book.coin(coin).owner();
+            Optional<ClientId> expected = model.coin(coin).owner();
             if (!owner.equals(expected)) {
                 add("I4", event, coin + " should be with " + words(expected) + ", and is with " + words(owner));
                 return;
@@ -69,7 +72,7 @@ final class MoneyInvariants implements Check {
         }
     }
 
-    /** Everything that a ledger keeps twice, once: it takes a while. */
+    /** Cross-checks the ledger's redundant data. This is slow, so it runs only once. */
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
             List<String> audit = standing.host()

@@ -63,12 +63,12 @@ public final class MoneyWorkload implements Workload {
     private final class Trade implements Session {
         private final LedgerConfiguration configuration;
         private final List<ClientId> clients;
-        private final CoinModel book;
+        private final CoinModel model;
 
         Trade(ClientId mint, List<ClientId> clients) {
             this.configuration = LedgerConfiguration.usual(mint, SUPPLY_CAP);
             this.clients = clients;
-            this.book = new CoinModel(mint);
+            this.model = new CoinModel(mint);
         }
 
         @Override
@@ -86,19 +86,19 @@ public final class MoneyWorkload implements Workload {
             return new Model() {
                 @Override
                 public Optional<Reply> apply(int service, Ordered command) {
-                    return book.apply(service, command);
+                    return model.apply(service, command);
                 }
 
                 @Override
                 public void onTime(long agreedTimeMicros) {
-                    book.onTime(agreedTimeMicros);
+                    model.onTime(agreedTimeMicros);
                 }
             };
         }
 
         @Override
         public List<Check> invariants(Violations findings, Order order) {
-            return List.of(new MoneyInvariants(book, findings));
+            return List.of(new MoneyInvariants(model, findings));
         }
     }
 }

@@ -19,13 +19,13 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Size;
 
 /**
- * A sensor that signs what it reads, round after round, or whatever it likes; now and then it asks what has come of it. The first
- * owns the channel, and closes rounds that others have not reported for yet.
+ * A simulated sensor. It signs a true or a false reading in each round, and sometimes queries the result. The first
+ * sensor owns the channel, and closes rounds in which others have not reported yet.
  */
 final class SensorActor extends ServiceUser {
     private static final int OWNER = 0;
     private static final int ONE_IN_ASKS = 8;
-    /** By so much a lie is off at most: some overlap what others read, and some do not. */
+    /** The largest error of a false reading. Some false readings overlap the honest ones, and some do not. */
     private static final int LIE_MAX = 2 * Measurand.WIDTH_MAX;
 
     private final FusionConfig config;
@@ -79,7 +79,7 @@ final class SensorActor extends ServiceUser {
                 : new GetEvidence(config.channel(), random.pick(all));
     }
 
-    /** Of the next round or two. */
+    /** Sends a reading for one of the next two rounds. */
     private List<Reading> readings() {
         List<Reading> readings = new ArrayList<>();
         for (int rounds = 1 + random.below(2); rounds > 0; rounds--) {
@@ -93,13 +93,13 @@ final class SensorActor extends ServiceUser {
         return readings;
     }
 
-    /** Instead of the last reading, or besides. */
+    /** Sends a false reading instead of the last one, or in addition to it. */
     private void lie(List<Reading> readings) {
         Reading honest = readings.get(readings.size() - 1);
         long off = random.below(2 * LIE_MAX) - (long) LIE_MAX;
         Reading moved = new Reading(round, honest.lo() + off, honest.hi() + off);
         switch (random.below(8)) {
-            case 0 -> {} // the truth, for once
+            case 0 -> {} // sometimes a faulty sensor sends the true value
             case 1 -> readings.add(moved);
             case 2 -> replaceLast(readings, new Reading(round, honest.lo(), honest.lo() + Measurand.WIDTH_MAX + 1));
             case 3 -> replaceLast(readings, new Reading(round, honest.hi() + 1, honest.lo()));

@@ -20,8 +20,8 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I12: what is fused lies within what honest sensors have read (FUSION 4, hull), and the truth within it where no sensor was missing
- * (containment). And I10: nothing convicts an honest one.
+ * Checks I12 and I10. I12: a fused interval lies within the hull of the honest readings, and contains the true value if
+ * no sensor was missing (docs/FUSION.md). I10: no honest sensor is convicted.
  */
 final class SensorInvariants implements Check {
     private final FusionConfig config;
@@ -29,7 +29,7 @@ final class SensorInvariants implements Check {
     private final Violations findings;
     private long checked;
 
-    /** @param honest so many sensors, from the first on */
+    /** @param honest the number of honest sensors, which come first */
     SensorInvariants(FusionConfig config, int honest, Violations findings) {
         this.config = config;
         this.honest = honest;
@@ -40,7 +40,7 @@ final class SensorInvariants implements Check {
     public void on(SimEvent event) {
         if (event instanceof Executed executed) {
             if (executed.sequence() <= checked) {
-                return; // by another replica, which came to the same
+                return; // another replica has already executed this batch, with the same result
             }
             checked = executed.sequence();
             String topic = FusionService.topic(config.channel());
@@ -52,10 +52,10 @@ final class SensorInvariants implements Check {
         }
     }
 
-    private static ClosedRound closed(Answer told) {
+    private static ClosedRound closed(Answer reported) {
         try {
             return RecordCodec.of(ClosedRound.class)
-                    .tryDecode(Leaf.parseFrom(told.leaf()).getEvent().getPayload())
+                    .tryDecode(Leaf.parseFrom(reported.leaf()).getEvent().getPayload())
                     .orElseThrow();
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("expected an event, as the host has written it", e);
@@ -64,7 +64,7 @@ final class SensorInvariants implements Check {
 
     private void judge(Executed event, ClosedRound round) {
         if (!(round.result() instanceof Fused fused)) {
-            return; // too little was heard to say anything
+            return; // there were too few readings for a result
         }
         Interval hull = hull(round.round());
         if (!hull.contains(fused.bounds())) {

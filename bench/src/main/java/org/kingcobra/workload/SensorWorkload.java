@@ -22,10 +22,10 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
-/** Sensors of one quantity. As many of them lie as the channel tolerates: the last ones, in whatever way comes to their mind. */
+/** Sensors of one quantity. The last ones are faulty in random ways, and they are as many as the channel tolerates. */
 public final class SensorWorkload implements Workload {
     private static final String CHANNEL = "room";
-    /** After the last lie that is legal, there are some that are not. */
+    /** The range extends beyond the legal readings, so that some false readings are illegal. */
     private static final long REACH = 2 * Measurand.RANGE;
 
     private static final long DEADLINE_MICROS = 1_000_000;
@@ -62,7 +62,7 @@ public final class SensorWorkload implements Workload {
         return new Measuring(sensors, FusionConfig.first(CHANNEL, sensors.get(0), rules(sensors)));
     }
 
-    /** With the largest tau for so many sensors. */
+    /** Uses the largest tau that this number of sensors allows. */
     static ChannelRules rules(List<ClientId> ids) {
         List<Sensor> sensors = IntStream.range(0, ids.size())
                 .mapToObj(index -> new Sensor(ids.get(index), "sensor-" + index))

@@ -11,9 +11,12 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Size;
 
-/** A client who asks until she has asked for enough, and knows what is to become of each answer: they come in the order of asking. */
+/**
+ * A client that sends a fixed number of operations, each with a handler for its answer. Answers arrive in the order of
+ * sending.
+ */
 abstract class ServiceUser implements Actor {
-    /** What becomes of an answer. */
+    /** The handler of an answer. */
     interface Reader {
         Reader NONE = reply -> {};
 

@@ -22,7 +22,10 @@ import org.kingcobra.mac.Spend;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Size;
 
-/** Gives coins away, now and then one that it no longer has, and retires some. The mint issues new ones. */
+/**
+ * A client that gives coins away and retires some. Sometimes it spends a coin that it no longer has. The mint issues
+ * new coins.
+ */
 final class Trader extends ServiceUser {
     private static final int MINT = 0;
     private static final int FIRST_COINS = 3;
@@ -66,7 +69,7 @@ final class Trader extends ServiceUser {
 
     private RequestedOperation draw() {
         int what = random.below(16);
-        if (what == 0 && !spent.isEmpty()) { // an attempt to spend twice, or what has become another's
+        if (what == 0 && !spent.isEmpty()) { // an attempt to spend a coin twice, or a coin that now has another holder
             Spend gone = random.pick(spent);
             return spend(gone.coin(), gone.hop() + random.below(2));
         }

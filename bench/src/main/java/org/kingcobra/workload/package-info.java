@@ -1,6 +1,7 @@
 /**
- * The services of the library as workloads: money that must neither double nor vanish, and
- * sensors whose lies must not carry the day. Knows the services, {@code sim.workload} and {@code sim.check}. Pure; open {@link org.kingcobra.workload.MoneyWorkload} first.
+ * The library's services as workloads: money that must neither double nor vanish, and faulty sensors that must not
+ * corrupt the result. The package is pure, and uses the services, {@code sim.workload} and {@code sim.check}. Open
+ * {@link org.kingcobra.workload.MoneyWorkload} first.
  */
 @NullMarked
 package org.kingcobra.workload;

@@ -23,7 +23,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void fusionsAloneAreATableWithTheGatesAndTheFloor() {
+    void theFusionPartPrintsItsTargetsAndTheBaseline() {
         assertEquals(ExitCode.OK, run("bench", "--quick", "--only", "fuse", "--window-millis", "5"), err::toString);
         for (String row : new String[] {"  fuse-10 ", "  fuse-100 ", "  fuse-1000 ", "  floor "}) {
             assertTrue(out.toString().contains(row), out::toString);

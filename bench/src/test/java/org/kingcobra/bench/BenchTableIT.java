@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.launcher.Launcher;
 
-/** The whole way with the shortest windows: every peer runs, nothing else is printed, nothing is left behind. */
+/** Runs the whole table with the shortest windows. Every peer runs, nothing else is printed, and no thread is left. */
 class BenchTableIT {
     private static final List<String> ROWS = List.of(
             "bundled-closed-1-0",
@@ -65,7 +65,7 @@ class BenchTableIT {
         assertEquals(Set.of(), left);
     }
 
-    /** Those of the Java machine, of Netty's global executor and of the provider of signatures are not a group's. */
+    /** The live threads, except those of the JVM, of Netty's global executor and of the signature provider. */
     private static Set<String> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)

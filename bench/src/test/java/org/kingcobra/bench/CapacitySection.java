@@ -20,7 +20,7 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
-/** One long run on a large ledger: what checkpoints add to an operation, how far the group gets, and its heap. */
+/** One long run on a large ledger. It measures the delay by checkpoints, the rate and the heap. */
 final class CapacitySection {
     /** The length of a full run. */
     static final long TRANSFERS_TARGET = 70_000_000;
@@ -49,10 +49,10 @@ final class CapacitySection {
     List<BenchRow> run() {
         long heapBefore = liveHeapBytes();
         try (ReplicaGroup group = benchRun.group(EchoLoad.PIPELINED.clientOptions(), CoinHolders.ledger())) {
-            Wallets purses = new Wallets(group::client, scale.coins());
-            List<Window> windows = transfer(purses);
-            noteHeap((liveHeapBytes() - heapBefore - purses.heapBytes()) / BenchRun.REPLICAS);
-            noteDelay(purses, "");
+            Wallets wallets = new Wallets(group::client, scale.coins());
+            List<Window> windows = transfer(wallets);
+            noteHeap((liveHeapBytes() - heapBefore - wallets.heapBytes()) / BenchRun.REPLICAS);
+            noteDelay(wallets, "");
             noteState(group);
             String title = String.format(Locale.ROOT, "capacity: %,d coins, no warm-up", scale.coins());
             return List.of(new BenchRow("ours-capacity", title, TransferSection.UNIT, windows, List.of()));
@@ -71,15 +71,15 @@ final class CapacitySection {
 
     private void checkpoints(GroupOptions options, String mode) {
         try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, options, CoinHolders.ledger())) {
-            Wallets purses = new Wallets(group::client, scale.coins());
+            Wallets wallets = new Wallets(group::client, scale.coins());
             benchRun.report("warming up");
-            probe(purses).run(scale.circulationPace().warmupNanos());
-            noteDelay(purses, mode);
+            probe(wallets).run(scale.circulationPace().warmupNanos());
+            noteDelay(wallets, mode);
         }
     }
 
-    private List<Window> transfer(Wallets purses) {
-        Load load = new Pipeline(TransferSection.COALESCED, purses.moving(TransferSection.COALESCED.operations()));
+    private List<Window> transfer(Wallets wallets) {
+        Load load = new Pipeline(TransferSection.COALESCED, wallets.moving(TransferSection.COALESCED.operations()));
         List<Window> windows = new ArrayList<>();
         while (transfers < transfersWanted) {
             benchRun.report(transfers + " of " + transfersWanted + " transfers");
@@ -99,8 +99,8 @@ final class CapacitySection {
     }
 
     /** One operation at a time, so none waits in a queue. Every delay counts, also a pause of the collector. */
-    private void noteDelay(Wallets purses, String mode) {
-        Load probe = probe(purses);
+    private void noteDelay(Wallets wallets, String mode) {
+        Load probe = probe(wallets);
         Histogram nanos = new Histogram(Window.LATENCY_DIGITS);
         long probes = Math.min(PROBES, 1 + transfersWanted / PROBE_TRANSFERS);
         long longestWithoutPause = 0;
@@ -122,8 +122,8 @@ final class CapacitySection {
                 mode + "the same, of those that met no collection", (longestWithoutPause - median) / 1e6, "ms"));
     }
 
-    private static Load probe(Wallets purses) {
-        return new Pipeline(new Pipeline.Shape(1, 1, PROBE_TRANSFERS), purses.moving(PROBE_TRANSFERS));
+    private static Load probe(Wallets wallets) {
+        return new Pipeline(new Pipeline.Shape(1, 1, PROBE_TRANSFERS), wallets.moving(PROBE_TRANSFERS));
     }
 
     private static long collectorMillis() {

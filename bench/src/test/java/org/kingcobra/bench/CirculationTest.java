@@ -59,7 +59,7 @@ class CirculationTest {
     }
 
     @Test
-    void aLedgerThatDoesNotKnowTheMintIsNoLoad() {
+    void theLoadFailsOnALedgerThatDoesNotKnowTheMint() {
         ClientId other = Identities.wellKnown("another mint").id();
         try (ReplicaGroup group = Replicas.embedded(1, Ledger.mount(LedgerConfiguration.usual(other, COINS)))) {
             assertThrows(LoadFailedException.class, () -> new Circulation(group, PEOPLE, COINS, 1));
@@ -67,13 +67,13 @@ class CirculationTest {
     }
 
     @Test
-    void soFewCoinsThatNoCommandMightFillAreRefused() {
+    void tooFewCoinsToFillACommandAreRefused() {
         try (ReplicaGroup group = Replicas.embedded(1, CoinHolders.ledger())) {
             assertThrows(IllegalArgumentException.class, () -> new Circulation(group, PEOPLE, COINS, 41));
         }
     }
 
-    /** As a pipeline does: so many commands unanswered at most. */
+    /** Like a pipeline, it limits the commands in flight. */
     private void send(Circulation circulation, int commands, int unanswered) {
         answers.release(unanswered);
         for (int i = 0; i < commands && failures.isEmpty(); i++) {
@@ -83,7 +83,7 @@ class CirculationTest {
         answers.acquireUninterruptibly(unanswered);
     }
 
-    /** Hops but for those by which coins were minted. */
+    /** The number of hops, except those that minted coins. */
     private static long moves(ReplicaGroup group) {
         Trail trail = group.inspect(0, Ledger.class, ledger -> ledger.trail(new CoinId(1)))
                 .orElseThrow();

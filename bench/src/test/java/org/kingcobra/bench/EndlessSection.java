@@ -41,7 +41,7 @@ final class EndlessSection {
     private static final int SAMPLES = 6;
     private static final int COMMAND_TRANSFERS_MAX = 32_000;
 
-    /** So that no purse runs empty. */
+    /** This keeps every wallet from running empty. */
     private static final int COINS_A_TRANSFER = 100;
 
     /** A heap that grows by less than 1 % of the 32 bytes that a hop once took counts as flat. */
@@ -100,9 +100,9 @@ final class EndlessSection {
         try (ReplicaGroup group = Replicas.embedded(1, options, CoinHolders.ledger());
                 Client client = group.client(Identities.generate())) {
             long empty = CapacitySection.liveHeapBytes();
-            Wallets purses = new Wallets(group::client, scale.coins());
+            Wallets wallets = new Wallets(group::client, scale.coins());
             int each = Math.min(COMMAND_TRANSFERS_MAX, scale.coins() / COINS_A_TRANSFER);
-            Load load = new Pipeline(new Pipeline.Shape(EchoLoad.CLIENTS, 2, each), purses.moving(each));
+            Load load = new Pipeline(new Pipeline.Shape(EchoLoad.CLIENTS, 2, each), wallets.moving(each));
             long[] atRest = new long[SAMPLES];
             long firstTransfers = 0;
             for (int sample = 0; sample < SAMPLES; sample++) {
@@ -110,8 +110,8 @@ final class EndlessSection {
                 Load stretch = unused -> transferUntil(load, count);
                 windows.add(stretch.measure(0));
                 firstTransfers = sample == 0 ? transfers : firstTransfers;
-                long loaded = CapacitySection.liveHeapBytes() - empty - purses.heapBytes();
-                atRest[sample] = heapAtRest(client) - empty - purses.heapBytes();
+                long loaded = CapacitySection.liveHeapBytes() - empty - wallets.heapBytes();
+                atRest[sample] = heapAtRest(client) - empty - wallets.heapBytes();
                 String when = String.format(Locale.ROOT, "heap after %,d transfers", transfers);
                 benchRun.note(Figure.of(when + ", under load", loaded / MEBIBYTE, "MiB"));
                 benchRun.note(Figure.of(when + ", at rest", atRest[sample] / MEBIBYTE, "MiB"));

@@ -20,7 +20,7 @@ import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
-/** {@code docs/testing.md} says how many replicas may be down, and so many may be. */
+/** A group keeps working with as many replicas down as {@code docs/testing.md} allows. */
 @Tag("full")
 class DownReplicasTest {
     private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\| \\d+ \\| (\\d+) \\| (\\d+) \\|");
@@ -45,10 +45,10 @@ class DownReplicasTest {
         return rows;
     }
 
-    /** Whether clients are still answered long after these seats have crashed. */
-    private static boolean goesOn(int replicas, int down, IntUnaryOperator seats) {
+    /** Whether clients are still answered long after these replicas have crashed. */
+    private static boolean keepsWorking(int replicas, int down, IntUnaryOperator replicaIds) {
         String crashes = IntStream.range(0, down)
-                .map(seats)
+                .map(replicaIds)
                 .mapToObj(replicaId -> "crash," + replicaId + ",1000000")
                 .collect(Collectors.joining("+"));
         Scenario scenario = Scenario.parse("v2:" + replicas + SETTINGS + HEAL_MICROS + ":beyond:" + crashes);
@@ -61,15 +61,15 @@ class DownReplicasTest {
         return last.get() > GOES_ON_AFTER_MICROS;
     }
 
-    private static int most(int replicas, IntUnaryOperator seats) {
+    private static int most(int replicas, IntUnaryOperator replicaIds) {
         int down = 0;
-        while (goesOn(replicas, down + 1, seats)) {
+        while (keepsWorking(replicas, down + 1, replicaIds)) {
             down++;
         }
         return down;
     }
 
-    /** Seat 0 leads first. */
+    /** Replica 0 leads first. */
     private static Down measured(int replicas) {
         return new Down(most(replicas, number -> replicas - 1 - number), most(replicas, number -> number));
     }
@@ -81,13 +81,13 @@ class DownReplicasTest {
     }
 
     @Test
-    void soManyReplicasOfASmallGroupMayBeDown() throws IOException {
+    void aSmallGroupToleratesTheDocumentedNumberOfCrashes() throws IOException {
         compare(4, 6);
     }
 
     @Test
     @Tag("nightly")
-    void soManyReplicasOfALargerGroupMayBeDown() throws IOException {
+    void aLargerGroupToleratesTheDocumentedNumberOfCrashes() throws IOException {
         compare(7, 10);
     }
 }

@@ -36,7 +36,7 @@ class ExamplesIT {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void anExamplePrintsWhatItSays(Path example, @TempDir Path classes) throws Exception {
+    void anExamplePrintsTheOutputInItsComments(Path example, @TempDir Path classes) throws Exception {
         String source = Files.readString(example);
         String file = example.toFile().getName();
         assertTrue(source.lines().count() <= 50);

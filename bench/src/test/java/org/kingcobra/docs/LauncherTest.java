@@ -14,7 +14,10 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When {@code ./kingcobra} builds, and what it says; Maven and Java are scripts that leave what the real ones would. */
+/**
+ * Tests when {@code ./kingcobra} builds, and its messages. Scripts stand in for Maven and Java, and leave the same
+ * files.
+ */
 @DisabledOnOs(OS.WINDOWS)
 class LauncherTest {
     private static final String MAVEN = """
@@ -79,7 +82,7 @@ class LauncherTest {
     }
 
     @Test
-    void whatAnInterruptedBuildLeftIsDeleted() throws Exception {
+    void theOutputOfAnInterruptedBuildIsDeleted() throws Exception {
         write("bench/target/quick/classes/Half.class", "half of it");
         write("bench/target/quick/kingcobra.built.next", "");
         run(0);

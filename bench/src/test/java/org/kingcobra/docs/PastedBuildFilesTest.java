@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the README offers to paste into a build file stands, line by line, in the project of a newcomer that is built and run. */
+/** The README's snippets for build files appear line by line in an example project that is built and run. */
 class PastedBuildFilesTest {
     private static final Path ROOT =
             Path.of("").toAbsolutePath().resolveSibling(".").normalize();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.launcher.Launcher;
 
-/** Types what the README tells a user to type. */
+/** Runs the README's commands. */
 @Tag("smoke")
 class ReadmeCommandsIT {
     private static final String PROMPT = "    ./kingcobra ";
@@ -23,7 +23,7 @@ class ReadmeCommandsIT {
             Path.of("").toAbsolutePath().resolveSibling(".").normalize();
 
     @Test
-    void theCommandsShownAreThose() throws IOException {
+    void theReadmeShowsTheTestedCommands() throws IOException {
         assertEquals(
                 List.of("sim run --seconds 60", "demo --seed 7", "fuse --input docs/examples/readings.csv --tau 1"),
                 commands());

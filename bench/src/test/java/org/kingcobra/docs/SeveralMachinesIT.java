@@ -47,7 +47,7 @@ class SeveralMachinesIT {
 
     /** Threads stand in for the processes, in a temporary folder and on free ports. */
     @Test
-    void theCommandsPrintWhatIsShown(@TempDir Path folder) throws IOException, InterruptedException {
+    void theCommandsPrintTheDocumentedOutput(@TempDir Path folder) throws IOException, InterruptedException {
         ExecutorService background = Executors.newCachedThreadPool();
         StringBuilder output = new StringBuilder();
         try {

@@ -94,7 +94,7 @@ public enum FuzzTarget {
     CONFIGURATIONS,
     /** One byte selects a service, or with 255 the typed ones, and the rest is its command and its query. */
     COMMAND,
-    /** What holders of coins and sensors exchange outside the group. */
+    /** The documents that holders of coins and sensors exchange outside the group. */
     DOCUMENT,
     TEXT,
     /** The bytes of a connection after its handshake. */
@@ -321,7 +321,7 @@ public enum FuzzTarget {
                 unlessIllegal(() -> Address.parse(text)));
     }
 
-    /** What was read is what would be written. */
+    /** Encoding the decoded value gives the same bytes. */
     private static boolean frames(ByteString bytes) {
         ByteBuf in = Unpooled.wrappedBuffer(bytes.toByteArray());
         ByteBuf out = Unpooled.buffer();

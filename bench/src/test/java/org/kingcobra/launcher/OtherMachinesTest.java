@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.CommandRun;
 
-/** That a run is a function of its scenario, and of nothing that is another in each Java machine: addresses, seeds, timing. */
+/** A run depends only on its scenario, and on nothing that differs between JVMs, such as addresses, seeds or timing. */
 @Tag("nightly")
 class OtherMachinesTest {
     private static final int MINUTES_MAX = 2;

@@ -61,7 +61,7 @@ class DrawnSchedulesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5, 6, 7, 10})
     @Tag("full")
-    void aGroupOfAnySizeSurvivesWhatTheGeneratorDraws(int replicas) {
+    void aGroupOfAnySizeSurvivesDrawnSchedules(int replicas) {
         for (long seed = 0; seed < 15; seed++) {
             SimReport report = Simulation.run(Simulation.generate(seed, replicas));
             assertEquals(List.of(), report.violations(), () -> report.scenario().toString());
@@ -77,16 +77,16 @@ class DrawnSchedulesTest {
         });
     }
 
-    // what the default generator promises at n = 4 with 100 operations
+    // the guarantees of the default generator at n = 4 with 100 operations
     @Test
     @Tag("full")
-    void theGeneratorReachesWhatItHasTo() {
+    void theGeneratorReachesItsCoverageGoals() {
         reachEverything(300);
     }
 
     @Test
     @Tag("nightly")
-    void theGeneratorReachesItAlsoInSevenHundredSchedules() {
+    void theGeneratorReachesItsCoverageGoalsInSevenHundredSchedules() {
         reachEverything(700);
     }
 
@@ -106,7 +106,7 @@ class DrawnSchedulesTest {
             behaviours.addAll(report.behaviours().keySet());
             faults.add((int)
                     report.faults().values().stream().mapToLong(Long::longValue).sum());
-            byzantine += hasByzantineSeat(scenario.plan()) ? 1 : 0;
+            byzantine += hasByzantineReplica(scenario.plan()) ? 1 : 0;
             pipelined += scenario.settings().window() > 1 ? 1 : 0;
         }
         assertEquals(EnumSet.allOf(FaultKind.class), kinds);
@@ -201,7 +201,7 @@ class DrawnSchedulesTest {
         assertEquals(Set.of(), missing);
     }
 
-    private static boolean hasByzantineSeat(FaultPlan plan) {
+    private static boolean hasByzantineReplica(FaultPlan plan) {
         return plan.faults().stream()
                 .map(Fault::kind)
                 .anyMatch(kind -> kind == FaultKind.BYZANTINE || kind == FaultKind.TWINS);
@@ -212,7 +212,7 @@ class DrawnSchedulesTest {
     }
 
     @Test
-    void noMoreSeatsThanFAreFaultyUnlessTheScenarioSaysSo() {
+    void atMostFReplicasAreFaultyUnlessTheScenarioAllowsMore() {
         String within = "v2:4:77:counter:4.8.16.1048576.1024.200000.50000.500000:2.10.5.20000:2000000:within:"
                 + "byz,0,0-ever,SILENT+byz,1,0-ever,SILENT+crash,2,1500+restart,2,9000,LOST_DIRECTORY";
         SimReport kept = Simulation.run(Scenario.parse(within));
@@ -223,7 +223,7 @@ class DrawnSchedulesTest {
         assertEquals("I9", beyond.violations().get(0).invariant(), "three of four are gone");
     }
 
-    /** The test of the test: one faulty replica too many, and what the others never do with one less is seen within a few schedules. */
+    /** Tests the checks: with one faulty replica too many, a violation appears within a few schedules. */
     @ParameterizedTest
     @ValueSource(ints = {4, 7})
     @Tag("full")
@@ -268,7 +268,7 @@ class DrawnSchedulesTest {
     }
 
     @Test
-    void whatIsPlannedForLaterThanTheEndOfFaultsDoesNotHappen() {
+    void aFaultPlannedAfterTheEndOfFaultsIsSkipped() {
         SimReport report = Simulation.run(Scenario.parse(
                 "v2:4:7:counter:4.8.16.1048576.1024.200000.50000.500000:2.50.5.100000:100000:within:crash,2,150000"));
         assertEquals(0, report.faults().size());

@@ -130,11 +130,11 @@ class JointTradeSimulationTest {
         }
     }
 
-    /** What traders exchange outside the group. */
+    /** The documents that traders exchange outside the group. */
     private static final class Bazaar implements Session {
         final Setting setting;
         final Size size;
-        final Book book = new Book();
+        final Book model = new Book();
         final Map<ClientId, Function<JointTransaction, JointTransaction>> cosigners = new TreeMap<>();
         final List<JointTransaction> signed = new ArrayList<>();
         final List<EventStamp> stamps = new ArrayList<>();
@@ -157,12 +157,12 @@ class JointTradeSimulationTest {
 
         @Override
         public Model model() {
-            return book;
+            return model;
         }
 
         @Override
         public List<Check> invariants(Violations findings, Order order) {
-            return List.of(book);
+            return List.of(model);
         }
     }
 

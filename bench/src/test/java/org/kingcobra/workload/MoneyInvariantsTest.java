@@ -31,7 +31,7 @@ import org.kingcobra.sim.check.SimEvent.ReplicaState;
 import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violations;
 
-/** A ledger and the book that is kept by hand; where the two are told of different things, that is seen. */
+/** Feeds a ledger and its model different commands, and expects the invariants to notice. */
 class MoneyInvariantsTest {
     private static final Identity MINT = ServiceHarness.identity("mint");
     private static final Identity ALICE = ServiceHarness.identity("alice");
@@ -40,27 +40,27 @@ class MoneyInvariantsTest {
 
     private final ServiceHarness harness =
             ServiceHarness.with(Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)));
-    private final CoinModel book = new CoinModel(MINT.id());
+    private final CoinModel model = new CoinModel(MINT.id());
     private final Violations findings = new Violations();
-    private final MoneyInvariants invariants = new MoneyInvariants(book, findings);
+    private final MoneyInvariants invariants = new MoneyInvariants(model, findings);
 
     private void order(Identity who, RequestedOperation command) {
         order(who, command, command);
     }
 
-    /** The ledger hears of one thing and the book of another. */
-    private void order(Identity who, RequestedOperation forLedger, RequestedOperation forBook) {
+    /** The ledger gets one command, and the model another. */
+    private void order(Identity who, RequestedOperation forLedger, RequestedOperation forModel) {
         Reply reply = harness.execute(who, forLedger.service(), forLedger.payload());
         long sequence = harness.sequence();
         Ordered command = new Ordered(
                 sequence,
                 0,
                 new OperationId(who.id(), sequence),
-                forBook.payload(),
+                forModel.payload(),
                 0,
                 new Origin(ByteString.EMPTY, 0));
-        Optional<Reply> expected = book.apply(forBook.service(), command);
-        if (forLedger.equals(forBook)) {
+        Optional<Reply> expected = model.apply(forModel.service(), command);
+        if (forLedger.equals(forModel)) {
             assertEquals(expected.orElse(reply), reply);
         }
         Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
@@ -83,7 +83,7 @@ class MoneyInvariantsTest {
     }
 
     @Test
-    void bookAndLedgerAgreeOnWhatIsMintedSpentSpentAgainRetiredAndReaped() {
+    void modelAndLedgerAgreeOnMintsSpendsDoubleSpendsRetirementsAndReaping() {
         order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, spend(1, 0, BOB));
         order(ALICE, spend(1, 0, CAROL));
@@ -98,7 +98,7 @@ class MoneyInvariantsTest {
     }
 
     @Test
-    void aCoinThatWentToAnotherThanItsSpendSaysIsFound() {
+    void aCoinThatWentToTheWrongReceiverIsFound() {
         order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, spend(1, 0, CAROL), spend(1, 0, BOB));
         assertEquals(List.of("I4"), found());

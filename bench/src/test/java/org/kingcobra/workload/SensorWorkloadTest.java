@@ -34,7 +34,7 @@ import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 
-/** Five sensors, of which two lie, one after the other, and nothing else goes wrong. */
+/** Five sensors, of which two are faulty in turn. There are no other faults. */
 class SensorWorkloadTest {
     private static final int HONEST = 3;
     private static final List<Identity> SENSORS = IntStream.range(0, 5)
@@ -45,7 +45,7 @@ class SensorWorkloadTest {
 
     private final ServiceHarness harness = ServiceHarness.with(FusionService.MOUNT);
 
-    /** Rounds that have closed, told to invariants that take so many sensors for honest. */
+    /** Passes closed rounds to invariants that assume the given number of honest sensors. */
     private List<Violation> found(int honest) {
         Violations findings = new Violations();
         SensorInvariants invariants = new SensorInvariants(CONFIG, honest, findings);
@@ -91,7 +91,7 @@ class SensorWorkloadTest {
     }
 
     @Test
-    void whatIsFusedHoldsTheTruthAndFaultySensorsAreConvicted() {
+    void fusedIntervalsContainTheTruthAndFaultySensorsAreConvicted() {
         measure();
         assertEquals(List.of(), found(HONEST));
         List<ClosedRound> rounds = harness.events().stream()
@@ -106,14 +106,14 @@ class SensorWorkloadTest {
                         > 20,
                 rounds::toString);
         FusionService service = harness.service(FusionService.class);
-        for (int liar = HONEST; liar < SENSORS.size(); liar++) {
-            assertTrue(service.record("room", IDS.get(liar)).counts().alarms() > 0);
-            assertTrue(service.record("room", IDS.get(liar)).counts().refused() > 0);
+        for (int faulty = HONEST; faulty < SENSORS.size(); faulty++) {
+            assertTrue(service.record("room", IDS.get(faulty)).counts().alarms() > 0);
+            assertTrue(service.record("room", IDS.get(faulty)).counts().refused() > 0);
         }
     }
 
     @Test
-    void whoeverIsTakenForHonestAndLiesIsFound() {
+    void aFaultySensorThatIsAssumedHonestIsFound() {
         measure();
         assertTrue(
                 found(SENSORS.size()).stream()
@@ -122,7 +122,7 @@ class SensorWorkloadTest {
     }
 
     @Test
-    void boundsBeyondWhatHonestSensorsHaveReadAreFound() {
+    void boundsBeyondTheHonestReadingsAreFound() {
         measure();
         assertTrue(
                 found(1).stream().anyMatch(violation -> violation.invariant().equals("I12")),

@@ -53,7 +53,7 @@ class WorkloadsTest {
     @ParameterizedTest
     @MethodSource("names")
     @Tag("full")
-    void whereNothingGoesWrongNothingIsViolated(String workload) {
+    void aRunWithoutFaultsViolatesNothing(String workload) {
         for (int clients = 0; clients <= 6; clients++) {
             SimReport report = Simulation.run(scenario(workload, clients, clients, FaultPlan.EMPTY));
             assertEquals(List.of(), report.violations(), clients + " clients");
@@ -78,7 +78,7 @@ class WorkloadsTest {
     /** The audit at the end reads every hop of every replica, most of them from the archive. */
     @ParameterizedTest
     @EnumSource(value = DiskOutcome.class, mode = EnumSource.Mode.EXCLUDE, names = "FULL")
-    void aLedgerGetsItsArchiveBackWhateverItsDiskKept(DiskOutcome found) {
+    void aLedgerRecoversItsArchiveAfterAnyDiskLoss(DiskOutcome found) {
         Scenario scenario = Scenario.parse(
                 "v2:4:1:money:4.8.16.1048576.1024.200000.50000.500000:2.25.2.10000:600000:within:crash,2,150000+restart,2,400000,"
                         + found);
@@ -93,7 +93,7 @@ class WorkloadsTest {
     }
 
     @Test
-    void whatIsCountedMustBePossible() {
+    void countsMustBePossible() {
         assertThrows(IllegalArgumentException.class, () -> new Size(-1, 1, 1));
         assertThrows(IllegalArgumentException.class, () -> new Size(1, -1, 1));
         assertThrows(IllegalArgumentException.class, () -> new Size(1, 1, 0));

@@ -39,8 +39,8 @@ public final class ClassPaths {
 
     /** Another build: a checkout that its launcher has built, or the class path of its command line. */
     public static String other(String given) throws UsageException {
-        String expected = "expected as --against a checkout that is built by its './kingcobra version', or the class "
-                + "path of a build, got " + SafeText.of(given);
+        String expected = "invalid --against: expected a checkout that is built by its './kingcobra version', or the "
+                + "class path of a build, got " + SafeText.of(given);
         try {
             String classPath = Files.exists(Path.of(given, "kingcobra")) ? ofCheckout(Path.of(given)) : given;
             List<URL> urls = new ArrayList<>();
@@ -73,7 +73,7 @@ public final class ClassPaths {
                 .filter(folder -> Files.exists(folder.resolve("pom.xml")))
                 .findFirst()
                 .orElseThrow(() -> new LoadFailedException(
-                        "expected the sources in " + PEERS + ": run './kingcobra bench' in a checkout"));
+                        "the sources are missing in " + PEERS + ": run './kingcobra bench' in a checkout"));
         Path target = module.resolve("target");
         Path jars = target.resolve("peers.classpath");
         try {

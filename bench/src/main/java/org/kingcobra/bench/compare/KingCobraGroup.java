@@ -39,7 +39,7 @@ final class KingCobraGroup implements MeasuredGroup {
     static final ClientOptions CLIENT =
             ClientOptions.DEFAULT.withEnvelopes(IN_FLIGHT, 1).withTimeouts(ClientOptions.DEFAULT.retryMillis(), 60_000);
 
-    /** Where the replicas run. */
+    /** The deployment of the replicas. */
     interface Hosting {
         Client connect(Identity identity);
 
@@ -162,7 +162,7 @@ final class KingCobraGroup implements MeasuredGroup {
         Embedded(GroupSpec spec, Mount... mounts) {
             GroupOptions options = GroupOptions.DEFAULT.withClient(CLIENT);
             group = spec.kind() == Kind.SLOW_LEADER
-                    ? GroupLauncher.embedded(spec.replicas(), options, late::around, mounts)
+                    ? GroupLauncher.embedded(spec.replicas(), options, late::wrap, mounts)
                     : Replicas.embedded(spec.replicas(), options, mounts);
         }
 

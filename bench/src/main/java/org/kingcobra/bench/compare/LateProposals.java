@@ -14,7 +14,7 @@ final class LateProposals implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     /** A dynamic proxy also fits the links of another build, whose other methods may differ. */
-    Links around(Links direct) {
+    Links wrap(Links direct) {
         return Reflection.newProxy(Links.class, (proxy, method, arguments) -> {
             if (method.getName().equals("send")
                     && arguments != null

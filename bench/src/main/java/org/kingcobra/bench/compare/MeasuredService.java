@@ -49,7 +49,7 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
             } else if (services.isEmpty()) {
                 throw new UsageException("expected --service CLASS with --operation");
             } else if (operation == null) {
-                throw new UsageException("expected --operation CLASS with --service: " + OPERATION
+                throw new UsageException("--service needs --operation CLASS: " + OPERATION
                         + ". Try: --service org.kingcobra.shop.Inventory --operation org.kingcobra.shop.Restocking");
             }
             List<Mount> mounts = services.named();
@@ -78,7 +78,7 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
             throw new UsageException(
                     SafeText.line("cannot load " + name + ": name its jars or folders with --class-path (" + e + ")"));
         } catch (ClassCastException | NoSuchMethodException e) {
-            throw new UsageException(SafeText.line("expected as --operation " + OPERATION
+            throw new UsageException(SafeText.line("invalid --operation: expected " + OPERATION
                     + ", with a public constructor without parameters, got " + name));
         }
     }

@@ -16,7 +16,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
  * @param count of terms in one window
  */
 record WholeTerms(ClosedLoop loop, LongSupplier changes, int count, Duration term) implements Load {
-    /** A leader that serves this many times its term is taken to stay. */
+    /** A leader that serves this multiple of its term counts as permanent. */
     private static final int OVERRUN_MAX = 5;
 
     private static final int LONGEST_TERM_MILLIS = 600_000;

@@ -6,9 +6,9 @@ import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionScratch;
 
-/** Rounds of readings, a truth in noise and tau faulty sensors among them, drawn from a fixed seed and fused one after the other. */
+/** Rounds of noisy readings with tau faulty sensors. They are drawn from a fixed seed and fused in turn. */
 public final class FusionRounds {
-    private static final int ROUNDS = 64; // a power of two; more than branch predictors learn by heart
+    private static final int ROUNDS = 64; // a power of two, and more than a branch predictor can memorize
     private static final int SEED = 1996;
     private static final int TRUTH = 20_000_000;
     private static final int HALF_WIDTH = 1_000_000;
@@ -40,7 +40,7 @@ public final class FusionRounds {
         highs[round][sensor] = middle + HALF_WIDTH;
     }
 
-    /** Fuses so many rounds; the sum of their estimates, so that none can be left out. */
+    /** Fuses this number of rounds. Returns the sum of their estimates, so that the compiler cannot drop any. */
     public long fuse(int count) {
         long sum = 0;
         for (int i = 0; i < count; i++) {

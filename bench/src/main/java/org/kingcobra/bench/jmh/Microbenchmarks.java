@@ -27,7 +27,9 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Runs the benchmarks of this package in this process, without forks: quick to start, and a little less certain. */
+/**
+ * Runs the benchmarks of this package in this process. Without forks they start quickly, and are slightly less exact.
+ */
 public final class Microbenchmarks {
     private static final String ALLOCATED = "gc.alloc.rate.norm";
 
@@ -36,7 +38,7 @@ public final class Microbenchmarks {
 
     private Microbenchmarks() {}
 
-    /** Those whose class has this text in its name. */
+    /** Runs the benchmarks whose class name contains this text. */
     public static List<BenchRow> run(String included, WindowPlan pace, int coins) {
         System.setProperty(NO_LOCK_FILE, "true");
         Options options = new OptionsBuilder()

@@ -41,7 +41,7 @@ public class TransferBenchmark {
         }
     }
 
-    /** What the measured calls cost. JMH's profilers would count the load generator too. */
+    /** The cost of the measured calls. JMH's profilers would count the load generator too. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class Cost {

@@ -1,6 +1,6 @@
 /**
- * Microbenchmarks of what is pure: one round's fusion, one command's transfers. Runs them in this process, on a thread of its own,
- * under JMH. Open {@link org.kingcobra.bench.jmh.Microbenchmarks} first.
+ * JMH microbenchmarks of pure code: the fusion of one round, and the transfers of one command. They run in this
+ * process, on a thread of their own. Open {@link org.kingcobra.bench.jmh.Microbenchmarks} first.
  */
 @NullMarked
 package org.kingcobra.bench.jmh;

@@ -67,7 +67,7 @@ public final class NumberedLoad implements Pipeline.Target {
         return new Total(count.sum(), sum.sum());
     }
 
-    /** By the group's own state. */
+    /** The total according to the group's state. */
     public Total executed() {
         ByteBuffer total =
                 clients.get(0).execute(TAG, ByteString.EMPTY).orThrow().result().asReadOnlyByteBuffer();

@@ -11,15 +11,15 @@ import java.util.stream.IntStream;
 import org.kingcobra.bench.measure.PacedLoad;
 
 /**
- * One fault of a {@link ProcessGroup}, and the way back.
+ * One fault of a {@link ProcessGroup}, and the recovery from it.
  *
- * @param afterLeader how many seats after the leader its victim sits
- * @param awayMillis until the victim is started or continued
+ * @param afterLeader the distance of the victim's id from the leader's
+ * @param awayMillis the time until the victim is restarted or continued
  */
 public record ProcessFault(Kind kind, int afterLeader, long awayMillis) {
     private static final int AWAY_MILLIS_MIN = 1_000;
 
-    /** What happens to the victim. */
+    /** The kind of fault. */
     public enum Kind {
         KILL,
         SIGSTOP,
@@ -32,11 +32,11 @@ public record ProcessFault(Kind kind, int afterLeader, long awayMillis) {
     }
 
     /**
-     * What clients noticed of a fault.
+     * The effect of a fault on clients.
      *
      * @param awayPauseMillis the longest pause while the victim was away
      * @param returnPauseMillis the longest pause while it came back
-     * @param levelSeconds from its start or SIGCONT until all replicas vote and have caught up
+     * @param levelSeconds the time from its start or SIGCONT until all replicas vote and have caught up
      */
     public record Cost(
             ProcessFault fault, int victim, double awayPauseMillis, double returnPauseMillis, double levelSeconds) {
@@ -49,7 +49,7 @@ public record ProcessFault(Kind kind, int afterLeader, long awayMillis) {
             String who = fault.kind == Kind.KILL_ALL ? "" : (fault.afterLeader == 0 ? "leader " : "follower ") + victim;
             return String.format(
                     Locale.ROOT,
-                    "%-12s %-10s away %4.1f s: pause %4.0f ms, on return %4.0f ms, level after %4.1f s",
+                    "%-12s %-10s away %4.1f s: pause %4.0f ms, on return %4.0f ms, caught up after %4.1f s",
                     fault.kind,
                     who,
                     fault.awayMillis / 1e3,
@@ -74,7 +74,7 @@ public record ProcessFault(Kind kind, int afterLeader, long awayMillis) {
         return plan;
     }
 
-    /** Returns when the group is whole again. */
+    /** Returns when all replicas have recovered. */
     public Cost inflict(ProcessGroup group, PacedLoad load) {
         if (group.emptyTrash()) {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(AWAY_MILLIS_MIN)); // The device settles.

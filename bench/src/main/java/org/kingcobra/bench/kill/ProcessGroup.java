@@ -101,7 +101,7 @@ public final class ProcessGroup implements AutoCloseable {
         return client;
     }
 
-    /** Returns the seconds until all are level. */
+    /** Returns the seconds until all replicas have caught up. */
     public double startAll() {
         IntStream.range(0, REPLICAS).forEach(this::start);
         return awaitLevel();
@@ -153,7 +153,7 @@ public final class ProcessGroup implements AutoCloseable {
             return Files.size(Files.move(
                     file, Files.createTempDirectory(folder.path(), "taken").resolve("backup")));
         } catch (IOException e) {
-            throw new LoadFailedException("expected to move " + file + ": " + e, e);
+            throw new LoadFailedException("cannot move " + file + ": " + e, e);
         }
     }
 
@@ -164,7 +164,7 @@ public final class ProcessGroup implements AutoCloseable {
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()))
                     .start();
         } catch (IOException e) {
-            throw new LoadFailedException("expected to start " + command.get(0) + ": " + e, e);
+            throw new LoadFailedException("cannot start " + command.get(0) + ": " + e, e);
         }
     }
 
@@ -196,7 +196,7 @@ public final class ProcessGroup implements AutoCloseable {
                         .join()
                         .exitValue()
                 != 0) {
-            throw failure("expected to send SIG" + name + " to replica " + id);
+            throw failure("cannot send SIG" + name + " to replica " + id);
         }
     }
 
@@ -205,7 +205,7 @@ public final class ProcessGroup implements AutoCloseable {
         try {
             Files.move(data(id), Files.createDirectories(trash()).resolve(id + "-" + starts[id]));
         } catch (IOException e) {
-            throw new LoadFailedException("expected to move " + data(id) + ": " + e, e);
+            throw new LoadFailedException("cannot move " + data(id) + ": " + e, e);
         }
     }
 
@@ -242,7 +242,7 @@ public final class ProcessGroup implements AutoCloseable {
                 Files.write(file, new byte[(int) Math.min(Files.size(file), Long.SIZE)], StandardOpenOption.WRITE);
             }
         } catch (IOException e) {
-            throw new LoadFailedException("expected to damage " + data(id) + ": " + e, e);
+            throw new LoadFailedException("cannot damage " + data(id) + ": " + e, e);
         }
     }
 
@@ -301,7 +301,7 @@ public final class ProcessGroup implements AutoCloseable {
         try {
             return Files.readAllLines(log(id));
         } catch (IOException e) {
-            throw new LoadFailedException("expected to read " + log(id) + ": " + e, e);
+            throw new LoadFailedException("cannot read " + log(id) + ": " + e, e);
         }
     }
 

@@ -61,7 +61,7 @@ public final class CoinHolders {
         return Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE));
     }
 
-    /** Where a person's share of the minted coins begins. */
+    /** The start of a person's share of the minted coins. */
     public int firstCoin(int person) {
         return RandomTransfers.firstCoin(person, ids.length, coins);
     }

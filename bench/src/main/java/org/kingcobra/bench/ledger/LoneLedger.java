@@ -96,7 +96,7 @@ public final class LoneLedger {
                 commands, 0, new OperationId(signer, commands), payload, micros, new Origin(ByteString.EMPTY, 0));
     }
 
-    /** No other service, and nobody who listens. */
+    /** An environment without other services and without subscribers. */
     private enum Alone implements Context {
         INSTANCE;
 
@@ -107,7 +107,7 @@ public final class LoneLedger {
 
         @Override
         public void emit(DomainEvent event) {
-            // nobody listens
+            // there are no subscribers
         }
 
         @Override

@@ -10,7 +10,7 @@ import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.TransferColumns;
 
-/** Draws each coin at random from its holder's purse, and a random receiver. A transfer is one {@code long}. */
+/** Draws each coin at random from its holder's wallet, and a random receiver. A transfer is one {@code long}. */
 public final class RandomTransfers {
     public static final int PEOPLE = 4;
 
@@ -21,20 +21,20 @@ public final class RandomTransfers {
     private final SplittableRandom random = new SplittableRandom(SEED);
 
     /** By person: the next transfer of each coin, without a receiver. */
-    private final long[][] purses = new long[PEOPLE][];
+    private final long[][] wallets = new long[PEOPLE][];
 
     private final int[] counts = new int[PEOPLE];
 
     public RandomTransfers(int coins) {
         for (int person = 0; person < PEOPLE; person++) {
-            purses[person] = IntStream.range(firstCoin(person, PEOPLE, coins), firstCoin(person + 1, PEOPLE, coins))
+            wallets[person] = IntStream.range(firstCoin(person, PEOPLE, coins), firstCoin(person + 1, PEOPLE, coins))
                     .mapToLong(coin -> transfer(coin, 0, 0))
                     .toArray();
-            counts[person] = purses[person].length;
+            counts[person] = wallets[person].length;
         }
     }
 
-    /** Where a person's share of the minted coins begins. */
+    /** The start of a person's share of the minted coins. */
     public static int firstCoin(int person, int people, int coins) {
         return 1 + (int) ((long) coins * person / people);
     }
@@ -69,28 +69,28 @@ public final class RandomTransfers {
         return transfers.length == 1 ? columns.allOrNothing() : columns.each();
     }
 
-    /** The heap that the purses themselves take. */
+    /** The heap that the wallets themselves use. */
     public synchronized long heapBytes() {
-        return Stream.of(purses)
-                .mapToLong(purse -> (long) Long.BYTES * purse.length)
+        return Stream.of(wallets)
+                .mapToLong(wallet -> (long) Long.BYTES * wallet.length)
                 .sum();
     }
 
-    /** Returns the payer. A client that is served faster runs short of coins: then the richest pays in its place. */
+    /** Returns the payer. A client that is served faster runs short of coins: then the richest one pays instead. */
     public synchronized int draw(int client, long[] transfers) {
         int most = Ints.max(counts);
         int payer = counts[client] > most / 10 * 9 ? client : Ints.indexOf(counts, most);
-        long[] purse = purses[payer];
+        long[] wallet = wallets[payer];
         int count = counts[payer];
         if (count < transfers.length) {
-            throw new LoadFailedException("a purse ran empty: " + count + " of " + transfers.length + " coins");
+            throw new LoadFailedException("a wallet ran empty: " + count + " of " + transfers.length + " coins");
         }
         for (int i = 0; i < transfers.length; i++) {
             long bits = random.nextLong();
             int at = (int) (((bits >>> Integer.SIZE) * count) >>> Integer.SIZE);
-            transfers[i] = purse[at] | (bits & Integer.MAX_VALUE) % PEOPLE;
+            transfers[i] = wallet[at] | (bits & Integer.MAX_VALUE) % PEOPLE;
             count--;
-            purse[at] = purse[count];
+            wallet[at] = wallet[count];
         }
         counts[payer] = count;
         return payer;
@@ -99,10 +99,10 @@ public final class RandomTransfers {
     public synchronized void received(long[] transfers) {
         for (long transfer : transfers) {
             int person = receiver(transfer);
-            if (counts[person] == purses[person].length) {
-                purses[person] = Arrays.copyOf(purses[person], counts[person] + counts[person] / 4 + 1);
+            if (counts[person] == wallets[person].length) {
+                wallets[person] = Arrays.copyOf(wallets[person], counts[person] + counts[person] / 4 + 1);
             }
-            purses[person][counts[person]++] = transfer(coin(transfer), hop(transfer) + 1, 0);
+            wallets[person][counts[person]++] = transfer(coin(transfer), hop(transfer) + 1, 0);
         }
     }
 }

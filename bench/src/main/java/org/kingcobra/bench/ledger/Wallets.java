@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Ledger;
 
 /**
- * A few people who hand each other coins. A coin is drawn at random from its holder's purse and goes to a random
+ * A few people who hand each other coins. A coin is drawn at random from its holder's wallet and goes to a random
  * receiver. It can move again when the ledger has answered, signed by its new holder.
  */
 public final class Wallets {
@@ -33,7 +33,7 @@ public final class Wallets {
         return source.heapBytes();
     }
 
-    /** Of a signed envelope with so many transfers. */
+    /** The size of a signed envelope with this number of transfers. */
     public synchronized int bytesOf(int count) {
         long[] transfers = new long[count];
         Arrays.setAll(

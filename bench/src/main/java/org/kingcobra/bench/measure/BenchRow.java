@@ -12,9 +12,9 @@ import org.HdrHistogram.Histogram;
  * One line of the table.
  *
  * @param name lower-case words joined by hyphens, unique in a report
- * @param title for people
- * @param unit what is counted, in the plural
- * @param parameters of the load, by name, where it has some of its own
+ * @param title the description in the report
+ * @param unit the counted thing, in the plural
+ * @param parameters the load's own parameters by name, if any
  */
 public record BenchRow(
         String name,
@@ -28,7 +28,7 @@ public record BenchRow(
         ratios = List.copyOf(ratios);
     }
 
-    /** Where name and title say it all. */
+    /** A row without parameters. */
     public BenchRow(String name, String title, String unit, List<Window> windows, List<PeerRatio> ratios) {
         this(name, title, unit, windows, ratios, ImmutableMap.of());
     }
@@ -41,7 +41,7 @@ public record BenchRow(
         return Spread.ofRates(windows);
     }
 
-    /** Over all requests of all windows; empty where latency is not measured. */
+    /** A percentile over all requests of all windows; empty if latency is not measured. */
     public OptionalDouble latencyMillis(double percentile) {
         Histogram all = new Histogram(Window.LATENCY_DIGITS);
         windows.forEach(window -> all.add(window.latencyNanos()));
@@ -82,13 +82,13 @@ public record BenchRow(
         return operations == 0 ? 0 : bytes / (double) operations;
     }
 
-    /** With one more ratio: to a number that was not measured here. */
+    /** Returns a copy with one more ratio, to a rate that was not measured here. */
     public BenchRow against(String peer, double perSecond) {
         List<PeerRatio> more = new ArrayList<>(ratios);
         more.add(new PeerRatio(peer, perSecond().over(perSecond)));
         return new BenchRow(name, title, unit, windows, more, parameters);
     }
 
-    /** How many times the peer's rate a row's rate is. */
+    /** The ratio of a row's rate to a peer's rate. */
     public record PeerRatio(String peer, Spread times) {}
 }

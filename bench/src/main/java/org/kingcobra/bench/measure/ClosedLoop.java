@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** So many clients, each of which waits for its answer before it asks again. */
+/** A load of clients that each wait for an answer before they send the next request. */
 public final class ClosedLoop implements Load {
-    /** Asks once and returns with the answer; throws {@link LoadFailedException} without one. */
+    /** Sends one request and waits for its answer. Throws {@link LoadFailedException} if none arrives. */
     @FunctionalInterface
     public interface Call {
         void ask(int client);
@@ -33,7 +33,7 @@ public final class ClosedLoop implements Load {
         long start = System.nanoTime();
         LoadThreads.run(clients, client -> {
             long now = System.nanoTime();
-            do { // at least once, however late the thread came
+            do { // at least one request, even if the thread started late
                 long asked = now;
                 call.ask(client);
                 now = System.nanoTime();

@@ -7,13 +7,13 @@ import java.util.stream.IntStream;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 
 /**
- * Entrants under one kind of load. They take turns window by window, in a turning order, so that other load on the machine
- * meets all of them; the last entrant is compared to each of the others, round by round.
+ * Measures several entrants under one kind of load. They take turns window by window, in a rotating order, so that
+ * other load on the machine affects all alike. The last entrant is compared to each of the others, round by round.
  */
 public final class InterleavedRuns {
     private final List<Entrant> entrants;
 
-    /** Who takes part. */
+    /** One measured system with its load. */
     public record Entrant(String name, String title, String unit, Load load) {
         /** Runs one window. A failure names the entrant. */
         Window measure(long nanos) {

@@ -3,7 +3,7 @@ package org.kingcobra.bench.measure;
 import com.google.common.base.Suppliers;
 import java.util.function.Supplier;
 
-/** Keeps something busy for a while. Called by one thread at a time. */
+/** A load generator that runs for a given time. One thread calls it at a time. */
 @FunctionalInterface
 public interface Load {
     /** Returns when the time is over and every request is answered. */

@@ -2,7 +2,7 @@ package org.kingcobra.bench.measure;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something measured refused, answered wrongly or fell silent: there is no number to print. */
+/** The measured system refused, answered wrongly or did not answer, so there is no result. */
 public final class LoadFailedException extends RuntimeException {
     public LoadFailedException(String message) {
         super(message);

@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Threads that do the same for a while; they inherit the thread group of the caller. */
+/** Runs the same work on several threads. They inherit the thread group of the caller. */
 final class LoadThreads {
     private LoadThreads() {}
 
-    /** One member's work. */
+    /** The work of one thread. */
     @FunctionalInterface
     interface Work {
         void run(int member) throws InterruptedException;
     }
 
-    /** Returns when all have finished; throws what the first of them threw. */
+    /** Returns when all threads have finished. Rethrows the failure of the first one. */
     static void run(int members, Work work) {
         List<FutureTask<Void>> tasks = new ArrayList<>();
         for (int member = 0; member < members; member++) {

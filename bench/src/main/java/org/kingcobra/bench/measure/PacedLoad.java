@@ -7,13 +7,13 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Sends requests at a fixed rate until it is closed, whether or not they are answered, and watches for pauses. */
 public final class PacedLoad implements AutoCloseable {
-    /** After a stall, the requests of at most so long are made up for. */
+    /** After a stall, the load catches up on the requests of at most this period. */
     private static final long ARREARS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final long DRAIN_SECONDS_MAX = 60;
 
     /**
-     * What happened between two calls of {@link #lap}.
+     * The measurements between two calls of {@link #lap}.
      *
      * @param pauseMillis the longest time in which requests were unanswered and no answer came
      * @param perSecond answered operations
@@ -36,7 +36,7 @@ public final class PacedLoad implements AutoCloseable {
         this.free = new Semaphore(unansweredMax());
     }
 
-    /** Starts to send so many operations a second, of all clients together. */
+    /** Starts to send at this rate, in operations a second of all clients together. */
     public static PacedLoad start(Pipeline.Shape shape, Pipeline.Target target, double perSecond) {
         PacedLoad load = new PacedLoad(shape, target, perSecond);
         load.sender.setDaemon(true);

@@ -7,18 +7,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** So many clients, each of which keeps so many requests unanswered. */
+/** A load of clients that each keep a fixed number of requests in flight. */
 public final class Pipeline implements Load {
     private static final long SILENCE_SECONDS_MAX = 60;
 
-    /** Where requests go. */
+    /** The receiver of the requests. */
     @FunctionalInterface
     public interface Target {
-        /** Sends one request of the client's, and returns without waiting for its answer; called by one thread a client. */
+        /**
+         * Sends one request of a client, and returns without waiting for its answer. Each client has one calling
+         * thread.
+         */
         void send(int client, Receipt receipt);
     }
 
-    /** Told once of what became of a request, on any thread. */
+    /** Receives the outcome of a request once, on any thread. */
     public interface Receipt {
         void answered();
 
@@ -29,10 +32,10 @@ public final class Pipeline implements Load {
     private final Target target;
 
     /**
-     * What a load looks like.
+     * The shape of a load.
      *
-     * @param outstanding requests a client keeps unanswered
-     * @param operations that one request carries
+     * @param outstanding the requests that a client keeps in flight
+     * @param operations the operations in one request
      */
     public record Shape(int clients, int outstanding, int operations) {
         public Shape {
@@ -73,7 +76,7 @@ public final class Pipeline implements Load {
 
         void keepBusy(int client) throws InterruptedException {
             Semaphore free = new Semaphore(shape.outstanding());
-            do { // at least once, however late the thread came
+            do { // at least one request, even if the thread started late
                 take(free, 1);
                 target.send(client, new Clock(free));
             } while (System.nanoTime() - startNanos < nanos);

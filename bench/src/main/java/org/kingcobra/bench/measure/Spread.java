@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The middle of some measurements, and how far they lie apart. */
+/** The median and the range of some measurements. */
 public record Spread(double median, double min, double max) {
     public static Spread of(double... values) {
         checkArgument(values.length >= 1, "expected at least 1 value, got %s", values.length);
@@ -20,8 +20,8 @@ public record Spread(double median, double min, double max) {
     }
 
     /**
-     * Of the ratios of windows that were measured next to each other: what disturbed the machine for a while disturbed both, so
-     * these lie closer together than the ratio of two medians is to be trusted.
+     * The spread of the ratios of adjacent windows. A disturbance of the machine affects both windows, so these ratios
+     * are more reliable than the ratio of two medians.
      */
     public static Spread ofRatios(List<Window> ours, List<Window> peers) {
         checkArgument(ours.size() == peers.size(), "expected pairs of windows, got %s, %s", ours.size(), peers.size());

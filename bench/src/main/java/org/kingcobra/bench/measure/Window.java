@@ -11,17 +11,17 @@ import org.HdrHistogram.AbstractHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * What was done in one stretch of time.
+ * The measurements of one interval.
  *
  * @param nanos from the first request to the last answer
- * @param latencyNanos of requests, empty where there are none; not to be changed any more
- * @param allocatedBytes by the measuring thread; negative where that is not looked at
+ * @param latencyNanos the latencies of the requests, if any; do not modify it
+ * @param allocatedBytes by the measuring thread; negative if not measured
  */
 public record Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes, CpuTime cpu) {
     /** Stands for bytes or CPU time that were not measured. */
     public static final long NOT_MEASURED = -1;
 
-    /** Digits of a latency that are kept. */
+    /** The number of significant digits of a latency. */
     public static final int LATENCY_DIGITS = 3;
 
     public Window {

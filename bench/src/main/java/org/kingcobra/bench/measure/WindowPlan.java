@@ -5,16 +5,16 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long everything is measured.
+ * The number and the length of the windows.
  *
- * @param windows measured windows of each entrant
- * @param warmupMillis an unmeasured window before the first
+ * @param windows the measured windows of each entrant
+ * @param warmupMillis the length of an unmeasured window before the first
  */
 public record WindowPlan(int windows, int windowMillis, int warmupMillis) {
-    /** For a first look. */
+    /** Short windows, for a rough result. */
     public static final WindowPlan QUICK = new WindowPlan(3, 800, 1_000);
 
-    /** For figures that are to be quoted. */
+    /** Long windows, for figures that will be quoted. */
     public static final WindowPlan LONG = new WindowPlan(7, 4_000, 5_000);
 
     public WindowPlan {
@@ -23,7 +23,7 @@ public record WindowPlan(int windows, int windowMillis, int warmupMillis) {
         checkArgument(warmupMillis >= 0, "expected a warm-up of at least 0 ms, got %s", warmupMillis);
     }
 
-    /** As many windows, but they and the warm-up of so many milliseconds each. */
+    /** Returns a copy in which each window and the warm-up have this length. */
     public WindowPlan withWindows(int millis) {
         return new WindowPlan(windows, millis, millis);
     }

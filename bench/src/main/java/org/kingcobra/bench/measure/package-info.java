@@ -1,7 +1,7 @@
 /**
- * Load generators and the arithmetic of what they measure: windows, latencies, spreads, and ratios of windows that were measured
- * next to each other. May use threads and clocks; knows nothing of what is measured. Open
- * {@link org.kingcobra.bench.measure.InterleavedRuns} first.
+ * Load generators and their statistics: windows, latencies, spreads, and ratios of adjacent windows. The package may
+ * use threads and clocks, and does not know the measured systems. Open {@link
+ * org.kingcobra.bench.measure.InterleavedRuns} first.
  */
 @NullMarked
 package org.kingcobra.bench.measure;

@@ -20,20 +20,20 @@ import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput;
 
 /**
- * Four replicas of the bare artifact in this process. Nothing of ours is between: no guard, no signatures,
- * no checks before execution.
+ * Four replicas of the bare artifact in this process, without any KingCobra code: no guard, no signatures, no checks
+ * before execution.
  */
 public final class BareGroup implements AutoCloseable {
     static final int REPLICAS = 4;
 
-    /** Clients of the artifact's own have ids from here; those who are injected have smaller ones. */
+    /** The first id of the artifact's own clients. Injected clients have smaller ids. */
     static final int FIRST_BUNDLED_CLIENT = 100_000;
 
     private static final int START_ATTEMPTS = 3;
-    private static final long LOOK_MILLIS = 10;
-    private static final int LOOKS_MAX = 3_000;
+    private static final long POLL_MILLIS = 10;
+    private static final int POLLS_MAX = 3_000;
 
-    /** No process has this id: its connection is turned away. */
+    /** No process has this id, so its connection is refused. */
     private static final byte[] STRANGER = {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xfe};
 
     private final PeerThreads threads = new PeerThreads();
@@ -74,7 +74,7 @@ public final class BareGroup implements AutoCloseable {
         }
     }
 
-    /** One after the other, as each dials those before it and waits for long where nobody listens yet. */
+    /** The replicas start in turn, because each dials the earlier ones and waits long if they do not listen yet. */
     private void bringUp(Supplier<UnaryOperator<byte[]>> services) {
         List<FutureTask<ServiceReplica>> starting = new ArrayList<>();
         for (int replica = 0; replica < REPLICAS; replica++) {
@@ -87,7 +87,7 @@ public final class BareGroup implements AutoCloseable {
             }));
             awaitListener(hosts.getPort(id));
         }
-        for (int look = 0; look < LOOKS_MAX && !starting.stream().allMatch(FutureTask::isDone); look++) {
+        for (int poll = 0; poll < POLLS_MAX && !starting.stream().allMatch(FutureTask::isDone); poll++) {
             threads.wakeSleepingReceivers();
             pause();
         }
@@ -95,7 +95,7 @@ public final class BareGroup implements AutoCloseable {
     }
 
     private static void awaitListener(int port) {
-        for (int look = 0; look < LOOKS_MAX; look++) {
+        for (int poll = 0; poll < POLLS_MAX; poll++) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 if (socket.isConnected()) {
                     return;
@@ -109,7 +109,7 @@ public final class BareGroup implements AutoCloseable {
 
     private static void pause() {
         try {
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LoadFailedException("interrupted while the bare artifact starts", e);
@@ -129,7 +129,7 @@ public final class BareGroup implements AutoCloseable {
     }
 
     void hearReplies(TappedReplier.Listener listener) {
-        repliers.forEach(replier -> replier.tell(listener));
+        repliers.forEach(replier -> replier.setListener(listener));
     }
 
     void hand(int replica, TOMMessage request) {
@@ -164,7 +164,7 @@ public final class BareGroup implements AutoCloseable {
         }
         int port = hosts.getServerToServerPort(replica);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write(STRANGER); // wakes its listener, which then sees that it is to end
+            socket.getOutputStream().write(STRANGER); // wakes its listener, which then notices the shutdown
         } catch (IOException e) {
             return; // it had ended before
         }
@@ -172,7 +172,7 @@ public final class BareGroup implements AutoCloseable {
 
     /** Hands replies to injected requests to the injector, and sends all others as the artifact would. */
     static final class TappedReplier extends DefaultReplier {
-        /** Told of a request that one replica has executed, its reply attached. */
+        /** Receives each request that one replica has executed, with its reply. */
         @FunctionalInterface
         interface Listener {
             void replied(TOMMessage request);
@@ -180,7 +180,7 @@ public final class BareGroup implements AutoCloseable {
 
         private volatile Listener listener = request -> {};
 
-        void tell(Listener whom) {
+        void setListener(Listener whom) {
             listener = whom;
         }
 

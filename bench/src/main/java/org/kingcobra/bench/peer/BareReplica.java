@@ -20,7 +20,7 @@ final class BareReplica implements SingleExecutable, Recoverable {
     private final UnaryOperator<byte[]> service;
     private final StateManager stateless;
 
-    /** The ordering layer comes as soon as it exists. */
+    /** Receives the ordering layer as soon as it exists. */
     BareReplica(UnaryOperator<byte[]> service, Consumer<TOMLayer> layer) {
         this.service = service;
         stateless = new Stateless(layer);
@@ -82,7 +82,7 @@ final class BareReplica implements SingleExecutable, Recoverable {
 
         @Override
         public void askCurrentConsensusId() {
-            // nobody has decided anything
+            // no batch has been decided yet
         }
 
         @Override

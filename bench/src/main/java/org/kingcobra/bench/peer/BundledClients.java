@@ -18,7 +18,7 @@ import org.kingcobra.bench.measure.Pipeline;
 /** The artifact's own clients: one at a time as {@code ServiceProxy} does, or many at once as {@code AsynchServiceProxy} does. */
 public final class BundledClients {
     private static final int INVOKE_SECONDS_MAX = 30;
-    private static final int REPLIES_NEEDED = 3; // as ServiceProxy waits for
+    private static final int REPLIES_NEEDED = 3; // the quorum that ServiceProxy waits for
 
     private final List<AsynchServiceProxy> proxies = new ArrayList<>();
 

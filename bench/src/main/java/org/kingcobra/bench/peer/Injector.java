@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.kingcobra.bench.measure.Pipeline;
 
 /**
- * Asks the artifact's ordering core directly: a request is handed to every replica's ordering layer, and is answered when f+1
- * replicas have executed it. No client, no client's network, nothing signed: the most that the artifact can do.
+ * Calls the artifact's ordering core directly. A request goes to every replica's ordering layer, and counts as answered
+ * when f+1 replicas have executed it. Without clients, their network and signatures, this is the artifact's upper
+ * bound.
  */
 public final class Injector {
     private static final int REPLIES_NEEDED = 2; // f+1
@@ -26,10 +27,10 @@ public final class Injector {
         group.hearReplies(this::replied);
     }
 
-    /** Clients of their own that send this request over and over. */
+    /** Creates separate clients that send this request repeatedly. */
     public Pipeline.Target sending(byte[] request, int clients) {
         int firstSender = nextSender.getAndAdd(clients);
-        int[] sequences = new int[clients]; // each element is one client's thread's
+        int[] sequences = new int[clients]; // each element belongs to one client's thread
         return (client, receipt) -> send(firstSender + client, sequences[client]++, request, receipt);
     }
 

@@ -11,7 +11,7 @@ import java.security.PublicKey;
 import java.util.Map;
 import java.util.Properties;
 
-/** The artifact's configuration: as it is shipped, but for what would slow it down or leave files. */
+/** The artifact's default configuration, except for settings that would slow it down or leave files. */
 final class PeerSettings {
     private static final int RSA_BITS = 2_048;
 
@@ -32,7 +32,7 @@ final class PeerSettings {
     }
 
     private Properties properties() {
-        Properties properties = new Properties(); // the artifact takes out what it reads
+        Properties properties = new Properties(); // the artifact removes the entries that it reads
         properties.putAll(Map.of(
                 "system.servers.num", Integer.toString(replicas),
                 "system.servers.f", Integer.toString((replicas - 1) / 3),
@@ -54,7 +54,7 @@ final class PeerSettings {
         return properties;
     }
 
-    /** Nobody attacks the peer: one key for all. */
+    /** The peer is not attacked, so all share one key. */
     private static final class OneKey implements RsaKeyLoader {
         private final KeyPair pair = generate();
 

@@ -26,7 +26,7 @@ final class PeerThreads extends QuietThreads {
     /** A thread that ends with an exception gives no more answers, and that is noticed. */
     @Override
     public void uncaughtException(Thread thread, Throwable cause) {
-        // noticed by who waits for an answer
+        // the thread that waits for an answer notices this
     }
 
     <T> FutureTask<T> start(String name, Callable<T> work) {
@@ -55,7 +55,10 @@ final class PeerThreads extends QuietThreads {
         }
     }
 
-    /** A link's receiver sleeps for five seconds if it is started before its socket exists: woken, it looks again. */
+    /**
+     * A link's receiver sleeps for five seconds if it is started before its socket exists: an interrupt makes it check
+     * again.
+     */
     void wakeSleepingReceivers() {
         alive().stream()
                 .filter(thread ->

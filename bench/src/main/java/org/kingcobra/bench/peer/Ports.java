@@ -35,7 +35,8 @@ final class Ports {
         return hosts;
     }
 
-    @SuppressWarnings("AddressSelection") // to be free on every address, as the artifact binds them all
+    @SuppressWarnings(
+            "AddressSelection") // the ports must be free on every address, because the artifact binds them all
     private static void holdPair(List<ServerSocket> held) throws IOException {
         ServerSocket clients = new ServerSocket(0);
         try {

@@ -9,7 +9,7 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 
-/** Runs what calls the artifact's clients on threads of its own: on these, what the artifact prints does not show. */
+/** Runs code that calls the artifact's clients on a thread group whose console output is suppressed. */
 public final class SilentRunner {
     private SilentRunner() {}
 

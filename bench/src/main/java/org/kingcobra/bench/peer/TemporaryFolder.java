@@ -13,7 +13,7 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
         try {
             return new TemporaryFolder(Files.createTempDirectory("kingcobra-bench"));
         } catch (IOException e) {
-            throw new LoadFailedException("expected to create a temporary folder: " + e, e);
+            throw new LoadFailedException("cannot create a temporary folder: " + e, e);
         }
     }
 
@@ -31,7 +31,7 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
         try {
             MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
         } catch (IOException e) {
-            throw new LoadFailedException("expected to delete " + path + ": " + e, e);
+            throw new LoadFailedException("cannot delete " + path + ": " + e, e);
         }
     }
 }

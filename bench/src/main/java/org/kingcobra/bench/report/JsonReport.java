@@ -13,7 +13,7 @@ import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Window;
 
-/** The report for programs: one object; docs/bench.md has its fields. */
+/** The report as one JSON object. docs/bench.md lists its fields. */
 public final class JsonReport {
     public static final String SCHEMA = "kingcobra.bench";
     public static final int VERSION = 1;
@@ -52,7 +52,7 @@ public final class JsonReport {
             json.writeEndArray();
             json.writeEndObject();
         } catch (IOException e) {
-            throw new AssertionError("a string writer does no input or output", e);
+            throw new AssertionError("a StringWriter cannot fail", e);
         }
         return text.toString();
     }

@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.crypto.Ed25519;
 
 /**
- * What the numbers were taken on.
+ * The machine of a measurement.
  *
- * @param cores that this process may use
- * @param load average number of running threads over the last minute before, -1 where the system does not tell
- * @param signatures whose Ed25519 signs and verifies
+ * @param cores the cores that this process may use
+ * @param load the load average of the minute before the run; -1 if the system does not report it
+ * @param signatures the provider of Ed25519 signatures
  */
 public record Machine(
         String processor,

@@ -7,10 +7,10 @@ import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.WindowPlan;
 
 /**
- * One run of the bench.
+ * The result of one run.
  *
- * @param engine that our group ran on
- * @param summary the sentences that begin it; may be empty
+ * @param engine the ordering engine of KingCobra's group
+ * @param summary the opening sentences; may be empty
  */
 public record Report(
         Machine machine,

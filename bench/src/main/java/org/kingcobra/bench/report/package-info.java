@@ -1,6 +1,6 @@
 /**
- * What a run of the bench prints: the machine, the table, and the same for programs. Reads the machine's description from the
- * system; otherwise pure. Open {@link org.kingcobra.bench.report.Report} first.
+ * The output of a benchmark run, as text, JSON and HTML. The package is pure, except that it reads the machine's
+ * description from the system. Open {@link org.kingcobra.bench.report.Report} first.
  */
 @NullMarked
 package org.kingcobra.bench.report;

@@ -13,8 +13,8 @@ import org.kingcobra.planted.ShippedSources;
 import org.kingcobra.planted.World;
 
 /**
- * The product and the simulator once more, some classes patched. All of them come from here, not from the parent: classes that see
- * each other's package-private members must come from one loader. Only {@link World} is common to both sides.
+ * A class loader with a second copy of the product and the simulator, in which some classes are patched. It loads all
+ * of them itself, because package-private access needs one loader. Only {@link World} is shared with the parent.
  */
 final class PatchedClasses extends ClassLoader {
     private static final String OURS = "org.kingcobra.";
@@ -80,7 +80,7 @@ final class PatchedClasses extends ClassLoader {
             }
             return bytes.readAllBytes();
         } catch (IOException e) {
-            throw new UncheckedIOException("expected to read class " + name, e);
+            throw new UncheckedIOException("cannot read class " + name, e);
         }
     }
 }

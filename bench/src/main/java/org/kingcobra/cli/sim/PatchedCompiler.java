@@ -29,8 +29,9 @@ final class PatchedCompiler {
     /** The bytes of each class that the sources make, nested ones included, by binary name. */
     static SortedMap<String, byte[]> compile(SortedMap<String, String> sources) throws UsageException {
         JavaCompiler compiler = Optional.ofNullable(ToolProvider.getSystemJavaCompiler())
-                .orElseThrow(() -> new UsageException("expected a JDK, whose compiler plants the bugs; this is a JRE: "
-                        + System.getProperty("java.home")));
+                .orElseThrow(() -> new UsageException(
+                        "planting bugs needs the compiler of a JDK; set JAVA_HOME to one instead of the JRE "
+                                + System.getProperty("java.home")));
         List<JavaFileObject> units = new ArrayList<>();
         sources.forEach((type, text) -> units.add(new Source(type, text)));
         StringWriter messages = new StringWriter();
@@ -43,7 +44,7 @@ final class PatchedCompiler {
             }
             return classes.bytes();
         } catch (IOException e) {
-            throw new IllegalStateException("expected to compile in memory", e);
+            throw new IllegalStateException("cannot compile in memory", e);
         }
     }
 
@@ -74,7 +75,7 @@ final class PatchedCompiler {
         }
     }
 
-    /** Reads as the standard manager does, and keeps what is written. */
+    /** A file manager that reads like the standard one, and keeps its output in memory. */
     private static final class Memory extends ForwardingJavaFileManager<JavaFileManager> {
         private final TreeMap<String, Compiled> written = new TreeMap<>();
 

@@ -21,11 +21,11 @@ import org.kingcobra.sim.scenario.Scenario;
  */
 record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> workload) {
     /**
-     * What came of it.
+     * The result of a search.
      *
-     * @param schedules that were needed, the one that shows the bug included
-     * @param what the first invariant that it violates, and how
-     * @param shrunk fewer faults that show it, as a replay string; empty if the bug was missed
+     * @param schedules the number of schedules needed, including the one that shows the bug
+     * @param what the first violated invariant, with its message
+     * @param shrunk the replay string of the shrunk schedule; empty if the bug was missed
      */
     record Outcome(
             PlantedBug bug, boolean found, long schedules, double seconds, int faults, String what, String shrunk) {
@@ -35,7 +35,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
     }
 
     /** @param shrinks false keeps the schedule as it was drawn */
-    Outcome lookFor(PlantedBug bug, boolean shrinks) throws UsageException {
+    Outcome find(PlantedBug bug, boolean shrinks) throws UsageException {
         long start = System.nanoTime();
         World world = PatchedClasses.with(bug);
         ConcurrentSkipListMap<Long, List<String>> hits = new ConcurrentSkipListMap<>();

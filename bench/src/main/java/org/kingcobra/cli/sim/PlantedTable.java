@@ -10,7 +10,7 @@ import org.kingcobra.planted.Edit;
 final class PlantedTable {
     private PlantedTable() {}
 
-    /** Half of the bugs that were found need as many faults or fewer. */
+    /** The median number of faults over the bugs that were found. */
     static int medianFaults(List<Outcome> outcomes) {
         List<Integer> faults = outcomes.stream()
                 .filter(Outcome::found)

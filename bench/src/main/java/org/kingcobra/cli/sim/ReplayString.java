@@ -24,7 +24,7 @@ final class ReplayString {
             return Scenario.parse(text);
         } catch (IllegalArgumentException e) {
             throw new UsageException(
-                    SafeText.of(text) + " is no replay string: " + SafeText.line(String.valueOf(e.getMessage())));
+                    SafeText.of(text) + " is not a replay string: " + SafeText.line(String.valueOf(e.getMessage())));
         }
     }
 

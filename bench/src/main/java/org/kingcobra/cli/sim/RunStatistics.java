@@ -15,7 +15,7 @@ import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** What many runs came to. May be told by many threads. */
+/** The statistics of many runs. It is safe to use from any thread. */
 final class RunStatistics {
     private static final double MICROS_PER_HOUR = 3_600_000_000.0;
 
@@ -52,15 +52,15 @@ final class RunStatistics {
     }
 
     private static int byzantine(Scenario scenario) {
-        TreeSet<Integer> seats = new TreeSet<>();
+        TreeSet<Integer> replicaIds = new TreeSet<>();
         for (Fault fault : scenario.plan().faults()) {
             if (fault instanceof Fault.Byzantine byzantine) {
-                seats.add(byzantine.replicaId());
+                replicaIds.add(byzantine.replicaId());
             } else if (fault instanceof Fault.Twins twins) {
-                seats.add(twins.replicaId());
+                replicaIds.add(twins.replicaId());
             }
         }
-        return seats.size();
+        return replicaIds.size();
     }
 
     synchronized long schedules() {
@@ -72,12 +72,12 @@ final class RunStatistics {
         return ImmutableSortedMap.copyOfSorted(violating);
     }
 
-    /** So many have happened in half of the schedules, or fewer. */
+    /** The median number of faults in a schedule. */
     synchronized long medianFaults() {
         return reachedBy(faultsBySchedule, 50);
     }
 
-    /** The value that so many of a hundred schedules do not exceed. */
+    /** The value that this percentage of the schedules does not exceed. */
     private long reachedBy(SortedMap<Long, Long> schedulesByValue, int percent) {
         long seen = 0;
         for (Map.Entry<Long, Long> next : schedulesByValue.entrySet()) {
@@ -89,7 +89,7 @@ final class RunStatistics {
         return 0;
     }
 
-    /** A line for each thing worth knowing. */
+    /** One line for each statistic. */
     synchronized String text(long nanos) {
         double seconds = Math.max(1, nanos) / (double) TimeUnit.SECONDS.toNanos(1);
         StringBuilder text = new StringBuilder();

@@ -11,7 +11,7 @@ import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.workload.Workloads;
 import picocli.CommandLine.Option;
 
-/** Which schedules are drawn, and how many threads run them. */
+/** The options that choose the schedules and the number of threads. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class ScheduleOptions {
     /** The smallest group in which one replica may be faulty. */
@@ -20,27 +20,34 @@ final class ScheduleOptions {
     static final int SPARE_REPLICAS = 4;
     private static final int STANDBYS_MAX = 33;
 
-    /** More than any machine has cores; each takes memory. */
+    /** This is more than any machine has cores. Each thread needs memory. */
     private static final int THREADS_MAX = 256;
 
-    @Option(names = "--replicas", paramLabel = "N", defaultValue = "4", description = "of the group; default 4")
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            defaultValue = "4",
+            description = "the number of replicas (default: 4)")
     private int replicas;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
             defaultValue = "1",
-            description = "what schedules are drawn from; default 1")
+            description = "the random seed of the schedules (default: 1)")
     private long seed;
 
     @Option(
             names = "--faults",
             paramLabel = "KIND",
             split = ",",
-            description = "only faults of these kinds: ${COMPLETION-CANDIDATES}")
+            description = "inject only faults of these kinds: ${COMPLETION-CANDIDATES}")
     private List<FaultKind> faults = List.of();
 
-    @Option(names = "--workload", paramLabel = "NAME", description = "what clients ask for; default is drawn each time")
+    @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            description = "the clients' workload (default: drawn for each schedule)")
     private @Nullable String workload;
 
     @Option(names = "--reconfigure", description = "add four replicas and remove four, and move and replace some")
@@ -49,20 +56,25 @@ final class ScheduleOptions {
     @Option(
             names = "--standbys",
             paramLabel = "N",
-            description = "further replicas, which replace convicted ones; default 0")
+            description = "the number of standbys, which replace convicted replicas (default: 0)")
     private int standbys;
 
-    @Option(names = "--threads", paramLabel = "T", description = "runs at a time; default one for each processor")
+    @Option(
+            names = "--threads",
+            paramLabel = "T",
+            description = "the number of parallel runs (default: one for each processor)")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     Schedules schedules() throws UsageException {
         int spareReplicas = reconfigures ? SPARE_REPLICAS : 0;
         if (standbys < 0 || standbys > STANDBYS_MAX || (standbys > 0 && reconfigures)) {
-            throw new UsageException("expected --standbys from 0 to " + STANDBYS_MAX + ", and none with --reconfigure");
+            throw new UsageException(
+                    "invalid --standbys: expected 0 to " + STANDBYS_MAX + ", and none with --reconfigure");
         }
         int most = GroupSize.MAX_REPLICAS - spareReplicas - standbys;
         if (replicas < REPLICAS_MIN || replicas > most) {
-            throw new UsageException("expected --replicas from " + REPLICAS_MIN + " to " + most + ", got " + replicas);
+            throw new UsageException(
+                    "invalid --replicas: expected " + REPLICAS_MIN + " to " + most + ", got " + replicas);
         }
         Set<FaultKind> kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
         return new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys);
@@ -70,7 +82,8 @@ final class ScheduleOptions {
 
     static Optional<String> workload(@Nullable String name) throws UsageException {
         if (name != null && !Workloads.isKnown(name)) {
-            throw new UsageException("expected --workload from " + Workloads.names() + ", got '" + name + "'");
+            throw new UsageException(
+                    "unknown --workload: expected one of " + Workloads.names() + ", got '" + name + "'");
         }
         return Optional.ofNullable(name);
     }
@@ -81,14 +94,14 @@ final class ScheduleOptions {
 
     static int threads(int value) throws UsageException {
         if (value < 1 || value > THREADS_MAX) {
-            throw new UsageException("expected --threads from 1 to " + THREADS_MAX + ", got " + value);
+            throw new UsageException("invalid --threads: expected 1 to " + THREADS_MAX + ", got " + value);
         }
         return value;
     }
 
     static int positive(String option, int value) throws UsageException {
         if (value < 1) {
-            throw new UsageException("expected " + option + " of at least 1, got " + value);
+            throw new UsageException("invalid number: expected " + option + " of at least 1, got " + value);
         }
         return value;
     }

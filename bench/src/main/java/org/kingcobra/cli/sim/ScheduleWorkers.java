@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
-/** Threads that take numbers, each the next one, as long as there is more to do. */
+/** Threads that each take the next schedule number until the work is done. */
 final class ScheduleWorkers {
     private ScheduleWorkers() {}
 
     /**
-     * Does the work for 0, 1, 2 and so on; a number is begun only after all lower ones.
+     * Does the work for 0, 1, 2 and so on. A number starts only after all lower ones have started.
      *
-     * @param more whether a number is to be begun; asked by many threads
+     * @param more whether to start a number; many threads call it
      */
     static void run(int threads, LongPredicate more, LongConsumer work) {
         AtomicLong next = new AtomicLong();

@@ -14,8 +14,7 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * What the default generator draws, one schedule after the other: a function of the seed and of the schedule's number, whoever
- * runs it.
+ * The schedules of the default generator. Each depends only on the seed and its number, not on the thread that runs it.
  *
  * @param kinds faults of other kinds are left out
  * @param workload its name; empty where each schedule draws one
@@ -24,7 +23,7 @@ import org.kingcobra.sim.scenario.Scenario;
  */
 record Schedules(
         long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareReplicas, int standbys) {
-    /** One schedule of so many is run once more, and must leave the same trace (I14). */
+    /** One in this many schedules runs twice, and must produce the same trace (I14). */
     private static final int TWICE_EVERY = 256;
 
     static Schedules of(long seed, int replicas) {
@@ -46,7 +45,7 @@ record Schedules(
                 drawn.with(new FaultPlan(wanted)).with(drawn.deployment().withStandbys(standbys)), spareReplicas);
     }
 
-    @SuppressWarnings("IllegalCatch") // whatever went wrong, its schedule is told with it
+    @SuppressWarnings("IllegalCatch") // any failure is reported with its schedule
     SimReport run(long number) {
         Scenario scenario = scenario(number);
         try {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "explain",
-        description = "Runs one schedule again and writes what each node did and when, as an HTML page.",
+        description = "Replays one schedule and writes each node's timeline as an HTML page.",
         mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 0 without a violation, 1 with one, 2 for wrong usage."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call

@@ -20,8 +20,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "planted",
-        description =
-                "Plants one bug after the other in the product, and looks for each with the schedules of sim run.",
+        description = "Plants bugs in the product, one at a time, and searches for each with the schedules of sim run.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
@@ -38,38 +37,41 @@ final class SimPlantedCommand implements Callable<Integer> {
             names = "--seed",
             paramLabel = "S",
             defaultValue = "1",
-            description = "what schedules are drawn from; default 1")
+            description = "the random seed of the schedules (default: 1)")
     private long seed;
 
     @Option(
             names = "--schedules",
             paramLabel = "N",
             defaultValue = "20000",
-            description = "the most for one bug; default 20,000")
+            description = "the maximum number of schedules for one bug (default: 20,000)")
     private int schedules;
 
-    @Option(names = "--threads", paramLabel = "T", description = "runs at a time; default one for each processor")
+    @Option(
+            names = "--threads",
+            paramLabel = "T",
+            description = "the number of parallel runs (default: one for each processor)")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    @Option(names = "--bug", paramLabel = "NAME", split = ",", description = "only these bugs")
+    @Option(names = "--bug", paramLabel = "NAME", split = ",", description = "plant only these bugs")
     private List<String> names = List.of();
 
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            description = "only this workload; default one drawn for each schedule")
+            description = "run only this workload (default: drawn for each schedule)")
     private @Nullable String workload;
 
-    @Option(names = "--docs", paramLabel = "FILE", description = "writes the table as Markdown as well")
+    @Option(names = "--docs", paramLabel = "FILE", description = "also write the table as Markdown")
     private @Nullable Path docs;
 
-    @Option(names = "--no-shrink", description = "only finds the bugs; shrinking one can take many minutes")
+    @Option(names = "--no-shrink", description = "do not shrink the schedules; shrinking one can take many minutes")
     private boolean noShrink;
 
     @Override
     public Integer call() throws UsageException {
         if (noShrink && docs != null) {
-            throw new UsageException("expected --docs without --no-shrink, because the table lists shrunk schedules");
+            throw new UsageException("the table of --docs lists shrunk schedules: remove --no-shrink");
         }
         PlantedSearch search = new PlantedSearch(
                 seed,
@@ -78,12 +80,12 @@ final class SimPlantedCommand implements Callable<Integer> {
                 ScheduleOptions.workload(workload));
         List<PlantedBug> bugs = bugs();
         if (docs != null) {
-            OutputFile.check(docs); // hours before it is written
+            OutputFile.check(docs); // checked now, because the file is written hours later
         }
         PrintWriter out = spec.commandLine().getOut();
         List<Outcome> outcomes = new ArrayList<>();
         for (PlantedBug bug : bugs) {
-            Outcome outcome = search.lookFor(bug, !noShrink);
+            Outcome outcome = search.find(bug, !noShrink);
             outcomes.add(outcome);
             out.print(line(outcome) + "\n");
             out.flush();

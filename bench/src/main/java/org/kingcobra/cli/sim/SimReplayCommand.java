@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "replay",
-        description = "Runs one schedule again and reports what happened.",
+        description = "Replays one schedule and reports its result.",
         mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 0 without a violation, 1 with one, 2 for wrong usage."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -32,13 +32,15 @@ final class SimReplayCommand implements Callable<Integer> {
     @Parameters(paramLabel = "STRING", description = "a replay string, as sim run prints it")
     private String replay;
 
-    @Option(names = "--shrink", description = "looks for fewer faults that violate the same, and reports those")
+    @Option(
+            names = "--shrink",
+            description = "search for fewer faults that violate the same invariant, and report those")
     private boolean shrink;
 
     @Option(
             names = "--bug",
             paramLabel = "NAME",
-            description = "with a planted bug in the product, whose schedules docs/planted-bugs.md lists")
+            description = "plant this bug first; docs/planted-bugs.md lists a schedule for each")
     private @Nullable String bug;
 
     @Override
@@ -58,7 +60,7 @@ final class SimReplayCommand implements Callable<Integer> {
 
     private Integer onPatchedClasses(PlantedBug planted, PrintWriter out) throws UsageException {
         if (shrink) {
-            throw new UsageException("expected --bug without --shrink: the schedules in the table have been shrunk");
+            throw new UsageException("the schedules of planted bugs are already shrunk: remove --shrink");
         }
         World world = PatchedClasses.with(planted);
         world.report(replay).forEach(line -> out.print(line + "\n"));

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "run",
-        description = "Draws schedules and runs them: the last line says how many violated an invariant.",
+        description = "Runs random schedules. The last line counts those that violated an invariant.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
@@ -34,22 +34,25 @@ final class SimRunCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--seconds", paramLabel = "SECONDS", description = "begins no schedule after that; default 60")
+    @Option(
+            names = "--seconds",
+            paramLabel = "SECONDS",
+            description = "start no schedule after this time (default: 60)")
     private @Nullable Integer seconds;
 
     @Option(
             names = "--schedules",
             paramLabel = "N",
-            description = "so many, however long it takes unless --seconds says")
+            description = "the number of schedules; there is then no time limit without --seconds")
     private @Nullable Integer schedules;
 
     @Option(
             names = "--index",
             paramLabel = "I",
-            description = "part I of a run on many machines: begins at schedule I * N; needs --schedules N")
+            description = "part I of a run on many machines: start at schedule I * N; needs --schedules N")
     private int index;
 
-    @Option(names = "--hashes", description = "prints the trace hash of each schedule instead of statistics")
+    @Option(names = "--hashes", description = "print the trace hash of each schedule instead of statistics")
     private boolean hashes;
 
     @Mixin
@@ -60,11 +63,11 @@ final class SimRunCommand implements Callable<Integer> {
         Schedules drawn = options.schedules();
         int threads = options.threads();
         if (hashes && schedules == null) {
-            throw new UsageException("expected --schedules with --hashes");
+            throw new UsageException("--hashes needs a fixed number of schedules: add --schedules");
         }
         long count = schedules == null ? Long.MAX_VALUE : ScheduleOptions.positive("--schedules", schedules);
         if (index < 0 || (index > 0 && schedules == null)) {
-            throw new UsageException("expected an --index from 0, together with --schedules");
+            throw new UsageException("invalid --index: expected at least 0, together with --schedules");
         }
         long first = index * count;
         PrintWriter out = spec.commandLine().getOut();
@@ -82,7 +85,7 @@ final class SimRunCommand implements Callable<Integer> {
                     traces.put(number, report.trace());
                 }
             }
-            tell(progress, statistics);
+            reportProgress(progress, statistics);
         });
         if (hashes) {
             traces.forEach((number, trace) -> out.print("schedule " + number + " " + trace + "\n"));
@@ -98,7 +101,7 @@ final class SimRunCommand implements Callable<Integer> {
         return unlimited ? startNanos + Long.MAX_VALUE : startNanos + TimeUnit.SECONDS.toNanos(limit);
     }
 
-    private static void tell(ProgressPrinter progress, RunStatistics statistics) {
+    private static void reportProgress(ProgressPrinter progress, RunStatistics statistics) {
         synchronized (progress) {
             progress.at("schedules " + statistics.schedules() + ", violating "
                     + statistics.violating().size());

@@ -5,18 +5,18 @@ import com.google.common.collect.Multiset;
 import java.util.EnumMap;
 import org.kingcobra.court.Verdict;
 
-/** How much has happened in some runs. */
+/** Counts the events of interest in some runs. */
 final class ActivityCounts {
-    /** What is counted. */
+    /** The counted events. */
     enum Kind {
         PAYMENTS,
         SLIPS,
         ORDERS,
         READINGS,
         CRASHES,
-        /** Cheats that a victim has proven, each time. */
+        /** Each proof of fraud that a victim has submitted. */
         PROOFS,
-        /** Convictions with proof of those who cheat. */
+        /** Convictions of cheats by proof. */
         CONVICTIONS,
         /** Convictions by the sequential test. */
         ALARMS,
@@ -37,7 +37,7 @@ final class ActivityCounts {
         }
     }
 
-    /** How the cases have ended. */
+    /** The outcomes of cases. */
     Multiset<Verdict.Outcome> outcomes() {
         return outcomes;
     }

@@ -7,7 +7,7 @@ import org.kingcobra.sim.workload.Workload;
 abstract class ActivityWorkload implements Workload {
     final Size size;
 
-    /** Counts what happens in all runs of this workload, in any size. */
+    /** Counts the events in all runs of this workload, of any size. */
     final ActivityCounts tally;
 
     ActivityWorkload(Size size, ActivityCounts tally) {

@@ -18,7 +18,7 @@ import org.kingcobra.court.client.Litigant;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 
 /**
  * A member of the court. It runs the shipped {@link Arbiter} and {@link Litigant} when it hears that its turn is due, and
@@ -28,7 +28,7 @@ final class CourtActivity implements Activity {
     private static final int ONE_IN_POLLS = 8;
     private static final int ONE_IN_CITATIONS = 16;
 
-    private final Place place;
+    private final Role role;
     private final Client client;
     private final RandomStream random;
     private final Arbiter arbiter;
@@ -36,24 +36,24 @@ final class CourtActivity implements Activity {
     private boolean isDue;
     private boolean isStepping;
 
-    CourtActivity(Place place, Client client, RandomStream random) {
-        this.place = place;
+    CourtActivity(Role role, Client client, RandomStream random) {
+        this.role = role;
         this.client = client;
         this.random = random;
-        arbiter = new Arbiter(client, place.signer(), this::judge);
-        litigant = new Litigant(client, place.signer(), new Litigant.Policy() {
+        arbiter = new Arbiter(client, role.signer(), this::judge);
+        litigant = new Litigant(client, role.signer(), new Litigant.Policy() {
             @Override
             public boolean concedes(CourtCase open) {
                 return isPoor(open.matter()) && random.below(3) > 0;
             }
         });
-        client.on(TurnDue.class, CourtCommands.subject(place.id()), due -> {
-            if (place.isCorruptArbiter()) {
-                place.expect(client.submit(new RevealVote(due.caseNumber(), Vote.UPHOLD, Digest.ZERO)));
+        client.on(TurnDue.class, CourtCommands.subject(role.id()), due -> {
+            if (role.isCorruptArbiter()) {
+                role.expect(client.submit(new RevealVote(due.caseNumber(), Vote.UPHOLD, Digest.ZERO)));
             }
             takeTurns();
         });
-        if (place.hasCrashed()) {
+        if (role.hasCrashed()) {
             takeTurns();
         }
     }
@@ -63,24 +63,24 @@ final class CourtActivity implements Activity {
     }
 
     private Vote judge(Matter matter) {
-        return isPoor(matter) != place.isCorruptArbiter() ? Vote.UPHOLD : Vote.REJECT;
+        return isPoor(matter) != role.isCorruptArbiter() ? Vote.UPHOLD : Vote.REJECT;
     }
 
     void dispute(RequestId request) {
-        place.expect(litigant.dispute(request));
+        role.expect(litigant.dispute(request));
     }
 
     /** The roll makes every client a member. Only a cheat also locks a bond, because only a proof takes one. */
     @Override
     public void go() {
-        if (place.isCheat()) {
-            place.once("bond", () -> client.submit(new Join("cheat")).thenApply(Answer::isDone));
+        if (role.isCheat()) {
+            role.once("bond", () -> client.submit(new Join("cheat")).thenApply(Answer::isDone));
         }
         if (random.below(ONE_IN_POLLS) == 0) {
             takeTurns();
         }
-        if (random.below(place.isCheat() ? 4 : ONE_IN_CITATIONS) == 0) {
-            place.expect(client.submit(new Cite(place.other(random), 1)));
+        if (random.below(role.isCheat() ? 4 : ONE_IN_CITATIONS) == 0) {
+            role.expect(client.submit(new Cite(role.other(random), 1)));
         }
     }
 
@@ -92,13 +92,12 @@ final class CourtActivity implements Activity {
         isDue = isStepping;
         if (!isStepping) {
             isStepping = true;
-            place.expect(
-                    CompletableFuture.allOf(arbiter.step(), litigant.step()).whenComplete((none, failure) -> {
-                        isStepping = false;
-                        if (isDue) {
-                            takeTurns();
-                        }
-                    }));
+            role.expect(CompletableFuture.allOf(arbiter.step(), litigant.step()).whenComplete((none, failure) -> {
+                isStepping = false;
+                if (isDue) {
+                    takeTurns();
+                }
+            }));
         }
     }
 }

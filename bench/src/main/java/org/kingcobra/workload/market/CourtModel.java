@@ -47,11 +47,11 @@ import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
- * The court's promises, by the ordered commands, their answers and the court's events. It knows each trade that can be
- * disputed, each sentence and each open case. {@link #takeWrong} lists the promises that were broken.
+ * A reference model of the court, built from the ordered commands, their answers and the court's events. It knows each
+ * disputable trade, each sentence and each open case. {@link #takeWrong} lists the violations.
  */
 final class CourtModel {
-    /** A broken promise, with the invariant that it belongs to. */
+    /** A violation, with its invariant. */
     record Wrong(String invariant, String what) {}
 
     /** A reply of a type with a dispute window. */
@@ -108,7 +108,7 @@ final class CourtModel {
         return proven;
     }
 
-    /** A command that was done. */
+    /** Applies a successful command. */
     void done(ByteString payload, ClientId signer, Reply reply, long nowMicros) {
         if (isSuspended(signer, nowMicros)) {
             FORBIDDEN_TO_THE_SUSPENDED.stream()
@@ -202,7 +202,7 @@ final class CourtModel {
                 .isEmpty();
     }
 
-    /** Compares a replica's court with the book. Both have seen the same batches. */
+    /** Compares a replica's court with the model. Both have seen the same batches. */
     void compare(BatchExecutor host) {
         Court court = host.service(Court.class);
         long held = host.service(Ledger.class).balance(Money.account(Court.TAG));

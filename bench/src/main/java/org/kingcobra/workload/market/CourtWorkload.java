@@ -9,7 +9,7 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.workload.market.Participant.Activity;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 
 /**
  * Members who sell, buy, dispute and judge, with the shipped programs of the court. Among them are a cheating seller, a
@@ -50,11 +50,11 @@ public final class CourtWorkload extends ActivityWorkload {
     }
 
     /** A member that has turns to take begins nothing new, so that cases end within a short run. */
-    private static ImmutableList<Activity> activities(Place place, Client client, RandomStream random) {
-        PaymentActivity paying = new PaymentActivity(place, client, random);
-        CourtActivity judging = new CourtActivity(place, client, random);
-        TradeActivity trading = new TradeActivity(place, client, random, paying, Optional.of(judging));
-        SlipActivity promising = new SlipActivity(place, client, random, paying);
+    private static ImmutableList<Activity> activities(Role role, Client client, RandomStream random) {
+        PaymentActivity paying = new PaymentActivity(role, client, random);
+        CourtActivity judging = new CourtActivity(role, client, random);
+        TradeActivity trading = new TradeActivity(role, client, random, paying, Optional.of(judging));
+        SlipActivity promising = new SlipActivity(role, client, random, paying);
         return ImmutableList.of(() -> {
             paying.mintOnce();
             if (judging.isStepping()) {
@@ -63,9 +63,9 @@ public final class CourtWorkload extends ActivityWorkload {
             }
             judging.go();
             trading.go();
-            if (place.isCheat()
+            if (role.isCheat()
                     ? random.below(ONE_IN_CHEATS) == 0
-                    : !place.mail(place.id()).slips().isEmpty()) {
+                    : !role.mail(role.id()).slips().isEmpty()) {
                 promising.go();
             }
         });

@@ -18,26 +18,27 @@ import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.wire.Slip;
 
 /**
- * Finds in the ordered commands who promised one coin to two receivers, or signed a reading to a receiver that differs from the one in the
- * order. A cheat is proven once the victim has brought the signed slip or reading in time.
+ * Finds in the ordered commands the clients that promised one coin to two receivers, or signed a reading to a receiver
+ * that differs from the one in the order. A cheat is proven once the victim has brought the signed slip or reading in
+ * time.
  */
 final class FraudModel {
     /**
-     * Somebody who must be convicted.
+     * A client that must be convicted.
      *
-     * @param about for people
+     * @param about describes the fraud in reports
      */
     record Proven(ClientId cheat, String about) {}
 
     private record RoundOf(ClientId sensor, Digest rules, long round) {}
 
-    /** To whom a coin went by a slip, by coin and hop. */
+    /** The receiver of each redeemed slip, by coin and hop. */
     private final Map<String, ClientId> paid = new HashMap<>(); // never iterated
 
     private final Map<RoundOf, Reading> ordered = new HashMap<>(); // never iterated
     private final List<Proven> proven = new ArrayList<>();
 
-    /** What was proven since this was asked last. */
+    /** The frauds that were proven since the last call. */
     List<Proven> takeProven() {
         List<Proven> taken = List.copyOf(proven);
         proven.clear();
@@ -73,7 +74,7 @@ final class FraudModel {
         }
     }
 
-    /** Where the channel has other rules by now, or keeps the round no longer, there is nothing to compare. */
+    /** There is nothing to compare if the channel's rules have changed, or it no longer keeps the round. */
     private void shown(SignedReading told, ClientId receiver, Reply reply) {
         ClientId sensor = told.sensor();
         Optional<Reading> sent = Optional.ofNullable(

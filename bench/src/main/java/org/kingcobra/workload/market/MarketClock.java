@@ -3,7 +3,10 @@ package org.kingcobra.workload.market;
 import com.google.common.collect.ImmutableList;
 import org.kingcobra.sim.workload.Setting;
 
-/** What clocks show: they begin in 2026 and run so fast in some groups that hours or days pass from one reading to the next. */
+/**
+ * The replicas' clocks. They begin in 2026. In some groups they run so fast that hours or days pass between two
+ * readings.
+ */
 final class MarketClock {
     private static final long BEGINS_MICROS = 1_767_225_600_000_000L;
     private static final ImmutableList<Long> RATES = ImmutableList.of(1L, 600L, 86_400L);
@@ -27,17 +30,17 @@ final class MarketClock {
         return epochMicros(setting.passedMicros().getAsLong());
     }
 
-    /** Rounds of measuring are numbered by time; a few lie between two readings of the clocks. */
+    /** Sensor rounds are numbered by time. A few of them lie between two clock readings. */
     long round() {
         return 1 + ROUNDS_PER_READING * (nowMicros() - BEGINS_MICROS) / readingMicros();
     }
 
-    /** From one reading of the clocks to the next. */
+    /** The time between two clock readings. */
     long readingMicros() {
         return rate * Math.max(1, setting.clockMicros());
     }
 
-    /** When replicas will read their clocks for that time from now on: a deadline then ends at exactly that moment. */
+    /** The time of the given future clock reading. A deadline at this time expires at exactly that reading. */
     long readingAfter(int readings) {
         long sinceBeginning = nowMicros() - BEGINS_MICROS;
         return BEGINS_MICROS + (sinceBeginning / readingMicros() + readings) * readingMicros();

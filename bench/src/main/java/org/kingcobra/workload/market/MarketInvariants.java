@@ -40,11 +40,11 @@ import org.kingcobra.workload.market.Participant.Thrown;
  */
 final class MarketInvariants implements Check {
     /**
-     * What the services are compared with.
+     * The models with which the services are compared.
      *
-     * @param cheats who is dishonest from the start
+     * @param cheats the clients that are dishonest from the start
      */
-    record Known(MarketModel book, List<Thrown> failures, Set<ClientId> cheats, ActivityCounts tally) {}
+    record Known(MarketModel model, List<Thrown> failures, Set<ClientId> cheats, ActivityCounts tally) {}
 
     private final Known known;
     private final Order order;
@@ -52,7 +52,7 @@ final class MarketInvariants implements Check {
     private final TreeSet<ClientId> dishonest = new TreeSet<>();
     private final Set<ClientId> convicted = new TreeSet<>();
 
-    /** The batches whose events the book has not heard yet. A replica may report one before an earlier one. */
+    /** The batches whose events the model has not received yet. A replica may report one before an earlier one. */
     private final TreeMap<Long, Execution> unheard = new TreeMap<>();
 
     private long heard;
@@ -89,20 +89,20 @@ final class MarketInvariants implements Check {
             unheard.firstEntry().getValue().leaves().forEach(this::hear);
         }
         if (event.sequence() <= checked) {
-            return; // by another replica, which came to the same
+            return; // another replica has already executed this batch, with the same result
         }
         checked = event.sequence();
         if (order.lastSequence() == checked) {
             money(event);
             rounds(event);
             convictions(event);
-            known.book().court().compare(event.host());
+            known.model().court().compare(event.host());
         } else {
-            known.book().takeSettled(); // long ago: others may have the coins by now
-            known.book().cheats().takeProven();
+            known.model().takeSettled(); // the deal ended long ago, so others may hold the coins by now
+            known.model().cheats().takeProven();
         }
-        known.book().takeWrong().forEach(what -> add("I20", event, what));
-        known.book().court().takeWrong().forEach(wrong -> add(wrong.invariant(), event, wrong.what()));
+        known.model().takeWrong().forEach(what -> add("I20", event, what));
+        known.model().court().takeWrong().forEach(wrong -> add(wrong.invariant(), event, wrong.what()));
         known.failures().stream()
                 .filter(thrown -> !dishonest.contains(thrown.at()))
                 .forEach(thrown -> add("I17", event, "a client class threw " + thrown.what()));
@@ -111,7 +111,7 @@ final class MarketInvariants implements Check {
 
     private void money(Executed event) {
         Ledger ledger = event.host().service(Ledger.class);
-        for (Settled settled : known.book().takeSettled()) {
+        for (Settled settled : known.model().takeSettled()) {
             Optional<ClientId> owner = ledger.owner(settled.coin());
             if (!owner.equals(Optional.of(settled.owner())) && !dishonest.contains(settled.owner())) {
                 add(
@@ -121,7 +121,7 @@ final class MarketInvariants implements Check {
                                 + owner);
             }
         }
-        long promised = known.book().open().values().stream()
+        long promised = known.model().open().values().stream()
                 .map(Deal::coins)
                 .flatMap(List::stream)
                 .mapToLong(ledger::value)
@@ -131,7 +131,7 @@ final class MarketInvariants implements Check {
             add(
                     "I20",
                     event,
-                    escrowed + " are in escrow at " + known.book().nowMicros() + ", and should be " + promised);
+                    escrowed + " are in escrow at " + known.model().nowMicros() + ", and should be " + promised);
         }
     }
 
@@ -140,16 +140,16 @@ final class MarketInvariants implements Check {
         event.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
                 .flatMap(leaf -> event(leaf, ClosedRound.class).stream())
-                .flatMap(round -> known.book().rounds().wrong(round).stream())
+                .flatMap(round -> known.model().rounds().wrong(round).stream())
                 .forEach(what -> add("I12", event, what));
     }
 
     private void hear(Execution.Answer leaf) {
         String topic = leaf.topic().orElse("");
         if (topic.equals(NamedRequest.topic(Verdict.class, ""))) {
-            event(leaf, Verdict.class).ifPresent(known.book().court()::heard);
+            event(leaf, Verdict.class).ifPresent(known.model().court()::heard);
         } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
-            event(leaf, TradeSettled.class).ifPresent(known.book()::heard);
+            event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
         }
     }
 
@@ -163,7 +163,7 @@ final class MarketInvariants implements Check {
     }
 
     private void convictions(Executed event) {
-        for (ClientId key : known.book().court().proven()) {
+        for (ClientId key : known.model().court().proven()) {
             boolean isNew = convicted.add(key);
             if (isNew && !dishonest.contains(key)) {
                 add("I10", event, key + " is convicted by a proof, and is honest");
@@ -171,7 +171,7 @@ final class MarketInvariants implements Check {
                 known.tally().count(ActivityCounts.Kind.CONVICTIONS);
             }
         }
-        for (Proven proven : known.book().cheats().takeProven()) {
+        for (Proven proven : known.model().cheats().takeProven()) {
             known.tally().count(ActivityCounts.Kind.PROOFS);
             if (!convicted.contains(proven.cheat())) {
                 add("I11", event, proven.cheat() + " has cheated about " + proven.about() + ", and is not convicted");

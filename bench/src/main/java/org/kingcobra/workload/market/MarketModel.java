@@ -44,14 +44,14 @@ import org.kingcobra.sim.check.Model;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
- * What was promised, by the ordered commands and their answers: which coins are set aside for whom, until when, and which queued item is
- * whose. It says when a promise ends and who has the coins then; the services are compared with it after each batch.
+ * A reference model of escrows and queues, built from the ordered commands and their answers. It knows each escrow's
+ * payee and deadline, and the holder of its coins afterwards. The services are compared with it after each batch.
  */
 final class MarketModel implements Model {
-    /** Coins that are set aside: the payee's if that is said before the deadline, the payer's from then on. */
+    /** Coins in escrow. They go to the payee if released before the deadline, and back to the payer otherwise. */
     record Deal(ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {}
 
-    /** Who has a coin, since a deal about it has ended. */
+    /** The holder of a coin after its deal has ended. */
     record Settled(CoinId coin, ClientId owner, String how) {}
 
     private final TreeMap<EscrowId, Deal> open = new TreeMap<>();
@@ -96,7 +96,7 @@ final class MarketModel implements Model {
         return nowMicros;
     }
 
-    /** What has ended since this was asked last. */
+    /** The deals that have ended since the last call. */
     List<Settled> takeSettled() {
         List<Settled> taken = settled.stream()
                 .filter(one -> !courtPayers.contains(one.owner()))
@@ -106,7 +106,7 @@ final class MarketModel implements Model {
         return taken;
     }
 
-    /** Answers that break a promise, since this was asked last. */
+    /** The wrong answers since the last call. */
     List<String> takeWrong() {
         List<String> taken = List.copyOf(wrong);
         wrong.clear();
@@ -137,10 +137,10 @@ final class MarketModel implements Model {
                     fusion(command.payload(), command.client(), reply);
                     market(command.payload(), command.client(), reply);
                 }
-                default -> {} // promises nothing
+                default -> {} // this command creates no obligation
             }
         } catch (InvalidProtocolBufferException e) {
-            // of a dishonest client, and refused
+            // a dishonest client sent this, and it was refused
         }
     }
 
@@ -180,7 +180,7 @@ final class MarketModel implements Model {
         NamedRequest.decode(payload, Money.Refund.class).ifPresent(refund -> end(refund.escrow(), signer, false));
     }
 
-    /** Coins that were set aside go to the receiver whom the slip names, if she brings it in time. */
+    /** Coins that were set aside go to the receiver whom the slip names, if the slip is redeemed in time. */
     private void redeem(Redeem redeem, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
         Slip slip = Slip.parseFrom(SignedSlip.parseFrom(redeem.slip()).getSlip());
         boolean isPaid = NamedRequest.answer(redeem, reply)
@@ -204,7 +204,7 @@ final class MarketModel implements Model {
         }
     }
 
-    /** By one of the two: who would lose by it must have said so. */
+    /** Only the party that loses the coins by it may settle an escrow. */
     private void end(EscrowId id, ClientId signer, boolean isRelease) {
         Deal deal = open.get(id);
         if (deal == null) {

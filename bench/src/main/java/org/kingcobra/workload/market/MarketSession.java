@@ -27,7 +27,7 @@ import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.workload.market.Participant.Mail;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 import org.kingcobra.workload.market.Participant.Thrown;
 
 /** One run of ledger, fusion, market and court. The first client is mint and authority, and all clients are arbiters. */
@@ -43,7 +43,7 @@ final class MarketSession implements Session {
     private final ActivityCounts tally;
     private final Participant.Activities activities;
     private final MarketClock calendar;
-    private final MarketModel book;
+    private final MarketModel model;
     private final Map<ClientId, Mail> mail = new TreeMap<>();
     private final List<Thrown> failures = new ArrayList<>();
 
@@ -52,7 +52,7 @@ final class MarketSession implements Session {
         this.size = size;
         this.tally = tally;
         this.activities = activities;
-        this.book = new MarketModel(tally);
+        this.model = new MarketModel(tally);
         this.calendar = new MarketClock(setting);
     }
 
@@ -79,18 +79,18 @@ final class MarketSession implements Session {
 
     @Override
     public Actor actor(int client, RandomStream random) {
-        Place place = new Place(client, setting, calendar, mail, new TreeMap<>(), failures, tally);
-        return new Participant(place, size, random, activities);
+        Role role = new Role(client, setting, calendar, mail, new TreeMap<>(), failures, tally);
+        return new Participant(role, size, random, activities);
     }
 
     @Override
     public Model model() {
-        return book;
+        return model;
     }
 
     @Override
     public List<Check> invariants(Violations findings, Order order) {
-        MarketInvariants.Known known = new MarketInvariants.Known(book, failures, Participant.cheats(setting), tally);
+        MarketInvariants.Known known = new MarketInvariants.Known(model, failures, Participant.cheats(setting), tally);
         return List.of(new MarketInvariants(known, order, findings));
     }
 }

@@ -10,7 +10,7 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.workload.market.Participant.Activity;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 import org.kingcobra.workload.market.ReadingActivity.Standing;
 
 /**
@@ -18,7 +18,7 @@ import org.kingcobra.workload.market.ReadingActivity.Standing;
  * shipped client classes, on several devices that crash now and then. In some groups one cheats. Clocks run faster than the network, so that deadlines pass.
  */
 public final class MarketWorkload extends ActivityWorkload {
-    /** Two parties and one who judges them. */
+    /** Two parties and one arbiter. */
     private static final int CLIENTS_LEAST = 3;
 
     public MarketWorkload() {
@@ -51,22 +51,22 @@ public final class MarketWorkload extends ActivityWorkload {
     }
 
     /** In half of the groups the goods have a dispute window. */
-    private static ImmutableList<Activity> activities(Place place, Client client, RandomStream random) {
-        PaymentActivity paying = new PaymentActivity(place, client, random);
-        CourtActivity judging = new CourtActivity(place, client, random);
-        boolean isDisputable = (place.group().bytes().byteAt(2) & 1) == 0;
-        TradeActivity trading = new TradeActivity(
-                place, client, random, paying, isDisputable ? Optional.of(judging) : Optional.empty());
+    private static ImmutableList<Activity> activities(Role role, Client client, RandomStream random) {
+        PaymentActivity paying = new PaymentActivity(role, client, random);
+        CourtActivity judging = new CourtActivity(role, client, random);
+        boolean isDisputable = (role.group().bytes().byteAt(2) & 1) == 0;
+        TradeActivity trading =
+                new TradeActivity(role, client, random, paying, isDisputable ? Optional.of(judging) : Optional.empty());
         ArrayDeque<Standing> standing = new ArrayDeque<>();
         return ImmutableList.of(
                 paying,
                 paying,
-                new SlipActivity(place, client, random, paying),
+                new SlipActivity(role, client, random, paying),
                 trading,
                 trading,
-                new QueueActivity(place, client, random),
-                new SensorActivity(place, client, random, standing),
-                new ReadingActivity(place, client, random, standing),
+                new QueueActivity(role, client, random),
+                new SensorActivity(role, client, random, standing),
+                new ReadingActivity(role, client, random, standing),
                 judging);
     }
 }

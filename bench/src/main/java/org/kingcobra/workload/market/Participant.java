@@ -28,8 +28,8 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 
 /**
- * Somebody who pays, trades, measures and judges, on two devices of which one runs at a time. The program crashes now and then, and
- * starts again with what its client classes have kept on that device, and nothing else.
+ * A simulated user that pays, trades, measures and judges. It has two devices, of which one runs at a time. Its program
+ * sometimes crashes, and restarts with only the state that its client classes have stored on that device.
  */
 final class Participant extends ClientProgram {
     private static final int ONE_IN_CRASHES = 12;
@@ -38,21 +38,21 @@ final class Participant extends ClientProgram {
     /** The cheat, two victims, and the first client, which all others need. */
     private static final int CLIENTS_WITH_A_CHEAT = 4;
 
-    /** One kind of thing that people do, each through one of the client classes. */
+    /** One kind of activity, which uses one of the client classes. */
     interface Activity {
-        /** Does the next thing, if there is one to do now. */
+        /** Takes the next step, if there is one now. */
         void go();
     }
 
-    /** Makes the activities of a program that starts. Each step draws some of them. */
+    /** Creates the activities of a starting program. Each step draws some of them. */
     interface Activities {
-        ImmutableList<Activity> start(Place place, Client client, RandomStream random);
+        ImmutableList<Activity> start(Role role, Client client, RandomStream random);
     }
 
-    /** An exception at somebody who may be dishonest, and then gets answers that make no sense. */
+    /** An exception at a client that may be dishonest, and so may get unexpected answers. */
     record Thrown(ClientId at, String what) {}
 
-    /** What others have sent to one participant. It is kept over crashes. */
+    /** The messages that others have sent to one participant. They survive crashes. */
     record Mail(ArrayDeque<EscrowId> escrows, ArrayDeque<PaymentSlip> slips, ArrayDeque<SignedReading> readings) {
         Mail() {
             this(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>());
@@ -60,18 +60,19 @@ final class Participant extends ClientProgram {
     }
 
     /**
-     * Who somebody is among the others. The first is mint, authority and owner of the channel.
+     * A participant's role and shared state. The first participant is the mint, the authority and the owner of the
+     * channel.
      *
-     * @param mail by receiver: people write to each other outside the group, too
-     * @param chores what is needed once, and how often it was asked for
+     * @param mail the messages outside the group, by receiver
+     * @param setupAttempts the one-time setup commands, with the number of attempts of each
      * @param failures exceptions that client classes have thrown
      */
-    record Place(
+    record Role(
             int me,
             Setting setting,
             MarketClock calendar,
             Map<ClientId, Mail> mail,
-            Map<String, Integer> chores,
+            Map<String, Integer> setupAttempts,
             List<Thrown> failures,
             ActivityCounts tally) {
         List<ClientId> all() {
@@ -112,29 +113,33 @@ final class Participant extends ClientProgram {
             return mail.computeIfAbsent(receiver, any -> new Mail());
         }
 
-        /** For a program that starts: whether an earlier one has done something. */
+        /** Whether an earlier run of the program has already acted. */
         boolean hasCrashed() {
-            return !chores.isEmpty();
+            return !setupAttempts.isEmpty();
         }
 
         boolean isFounder() {
             return me == 0;
         }
 
-        /** Anybody but oneself. */
+        /** Draws another participant. */
         ClientId other(RandomStream random) {
             return all().get((me + 1 + random.below(all().size() - 1)) % all().size());
         }
 
-        /** Asks for something that is needed once, and a few times more as long as it is refused or no answer has come. */
+        /** Sends a one-time setup command, and repeats it a few times while it is refused or unanswered. */
         void once(String what, Supplier<CompletableFuture<Boolean>> request) {
-            int asked = chores.merge(what, 1, Integer::sum);
+            int asked = setupAttempts.merge(what, 1, Integer::sum);
             if (asked <= ATTEMPTS_MAX && Integer.bitCount(asked) == 1) {
-                expect(request.get().thenAccept(isDone -> chores.merge(what, isDone ? ATTEMPTS_MAX : 0, Integer::sum)));
+                expect(request.get()
+                        .thenAccept(isDone -> setupAttempts.merge(what, isDone ? ATTEMPTS_MAX : 0, Integer::sum)));
             }
         }
 
-        /** An answer may be a refusal, or be forgotten after a crowd came, and is never to be another exception. */
+        /**
+         * An answer may be a refusal, or may have been evicted after many other clients. Any other exception is a
+         * failure.
+         */
         void expect(CompletableFuture<?> answer) {
             var unused = answer.whenComplete((value, thrown) -> {
                 if (thrown != null && !(Throwables.getRootCause(thrown) instanceof ResultForgottenException)) {
@@ -152,15 +157,15 @@ final class Participant extends ClientProgram {
         return isOne ? ImmutableSet.of(setting.clients().get(clients - 1)) : ImmutableSet.of();
     }
 
-    private final Place place;
+    private final Role role;
     private final RandomStream random;
     private final Activities program;
     private final ImmutableList<Device> devices = ImmutableList.of(new Device(), new Device());
     private ImmutableList<Activity> activities = ImmutableList.of();
 
-    Participant(Place place, Size size, RandomStream random, Activities program) {
-        super(place.group(), place.id(), size);
-        this.place = place;
+    Participant(Role role, Size size, RandomStream random, Activities program) {
+        super(role.group(), role.id(), size);
+        this.role = role;
         this.random = random;
         this.program = program;
     }
@@ -169,7 +174,7 @@ final class Participant extends ClientProgram {
     protected boolean crashes() {
         boolean crashes = random.below(ONE_IN_CRASHES) == 0;
         if (crashes) {
-            place.tally().count(ActivityCounts.Kind.CRASHES);
+            role.tally().count(ActivityCounts.Kind.CRASHES);
         }
         return crashes;
     }
@@ -178,18 +183,18 @@ final class Participant extends ClientProgram {
     @Override
     protected void start(Client client) {
         random.pick(devices).open(client);
-        activities = program.start(place, client, random);
+        activities = program.start(role, client, random);
     }
 
     @Override
-    @SuppressWarnings("IllegalCatch") // whatever a client class throws is to be told with what replays it
+    @SuppressWarnings("IllegalCatch") // any exception of a client class is reported with its replay string
     protected void step() {
         try {
             for (int things = 1 + random.below(size.together()); things > 0; things--) {
                 random.pick(activities).go();
             }
         } catch (RuntimeException thrown) {
-            place.failures().add(new Thrown(place.id(), thrown.toString()));
+            role.failures().add(new Thrown(role.id(), thrown.toString()));
         }
     }
 
@@ -198,7 +203,7 @@ final class Participant extends ClientProgram {
         return RequestedOperation.of(new TotalSupply());
     }
 
-    /** What one device of somebody keeps over a crash: what its client classes have written down. */
+    /** The state of one device that survives a crash: the records of its client classes. */
     static final class Device {
         private static final class Memory implements ClientMemory {
             private final List<ByteString> entries = new ArrayList<>();
@@ -220,11 +225,11 @@ final class Participant extends ClientProgram {
             }
         }
 
-        private final Memory purse = new Memory();
+        private final Memory wallet = new Memory();
 
-        /** To be called before the client classes are made. */
+        /** Call it before the client classes are created. */
         void open(Client client) {
-            Wallet.open(client, purse);
+            Wallet.open(client, wallet);
         }
     }
 }

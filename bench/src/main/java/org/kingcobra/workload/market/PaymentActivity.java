@@ -11,7 +11,7 @@ import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 
 /** Payments, and escrows that are released, refunded or run out. */
 final class PaymentActivity implements Activity {
@@ -22,58 +22,58 @@ final class PaymentActivity implements Activity {
     private static final int READINGS_MAX = 4;
     private static final int KINDS = 12;
 
-    private final Place place;
+    private final Role role;
     private final RandomStream random;
-    private final MacClient purse;
+    private final MacClient wallet;
     private final List<MacCoin> hand = new ArrayList<>();
     private final ArrayDeque<EscrowId> held = new ArrayDeque<>();
-    private boolean isLooking;
+    private boolean isQuerying;
 
-    PaymentActivity(Place place, Client client, RandomStream random) {
-        this.place = place;
+    PaymentActivity(Role role, Client client, RandomStream random) {
+        this.role = role;
         this.random = random;
-        this.purse = new MacClient(client);
-        place.expect(purse.settle());
+        this.wallet = new MacClient(client);
+        role.expect(wallet.settle());
     }
 
     /** The mint gives every client its first coins. */
     void mintOnce() {
-        if (place.isFounder()) {
-            place.all()
-                    .forEach(one -> place.once(
+        if (role.isFounder()) {
+            role.all()
+                    .forEach(one -> role.once(
                             "coins for " + one,
-                            () -> purse.mint(VALUE, COINS_EACH, one).thenApply(answer -> answer.isDone())));
+                            () -> wallet.mint(VALUE, COINS_EACH, one).thenApply(answer -> answer.isDone())));
         }
     }
 
     @Override
     public void go() {
         mintOnce();
-        if (place.isFounder()) {
-            if (random.below(KINDS) < place.all().size()) { // as many as others retire
-                place.expect(purse.mint(VALUE, 1, random.pick(place.all())));
+        if (role.isFounder()) {
+            if (random.below(KINDS) < role.all().size()) { // as many as others retire
+                role.expect(wallet.mint(VALUE, 1, random.pick(role.all())));
             }
         }
         switch (random.below(KINDS)) {
             case 0, 1, 2 ->
                 take().ifPresent(coin ->
-                        place.expect(coin.move(receiver()).thenAccept(moves -> hand.addAll(moves.inHand()))));
+                        role.expect(coin.move(receiver()).thenAccept(moves -> hand.addAll(moves.inHand()))));
             case 3 -> payTwice();
             case 4, 5, 6 -> take().ifPresent(this::hold);
-            case 7, 8 -> Optional.ofNullable(held.poll()).ifPresent(escrow -> place.expect(purse.release(escrow)));
+            case 7, 8 -> Optional.ofNullable(held.poll()).ifPresent(escrow -> role.expect(wallet.release(escrow)));
             case 9 ->
-                Optional.ofNullable(place.mail(place.id()).escrows().poll())
-                        .ifPresent(escrow -> place.expect(purse.refund(escrow)));
-            case 10 -> take().ifPresent(coin -> place.expect(coin.retire()));
+                Optional.ofNullable(role.mail(role.id()).escrows().poll())
+                        .ifPresent(escrow -> role.expect(wallet.refund(escrow)));
+            case 10 -> take().ifPresent(coin -> role.expect(coin.retire()));
             default -> look();
         }
     }
 
     private ClientId receiver() {
-        return place.other(random);
+        return role.other(random);
     }
 
-    /** A coin to dispose of; while there is none, looks for some. */
+    /** A coin to spend. If there is none, it queries the ledger for more. */
     Optional<MacCoin> take() {
         if (hand.isEmpty()) {
             look();
@@ -83,23 +83,23 @@ final class PaymentActivity implements Activity {
     }
 
     private void look() {
-        if (!isLooking) {
-            isLooking = true;
-            place.expect(purse.coins().thenAccept(coins -> {
-                isLooking = false;
+        if (!isQuerying) {
+            isQuerying = true;
+            role.expect(wallet.coins().thenAccept(coins -> {
+                isQuerying = false;
                 hand.clear();
                 coins.value().ifPresent(hand::addAll);
             }));
         }
     }
 
-    /** Two coins in one command, for all or each for itself. */
+    /** Moves two coins in one command, either atomically or independently. */
     private void payTwice() {
         Optional<MacCoin> first = take();
         Optional<MacCoin> second = first.flatMap(any -> take());
         if (second.isPresent()) {
-            var payment = purse.transaction().pay(first.get(), receiver()).pay(second.get(), receiver());
-            place.expect((random.below(2) == 0 ? payment.submit() : payment.submitEach())
+            var payment = wallet.transaction().pay(first.get(), receiver()).pay(second.get(), receiver());
+            role.expect((random.below(2) == 0 ? payment.submit() : payment.submitEach())
                     .thenAccept(moves -> hand.addAll(moves.inHand())));
         } else {
             first.ifPresent(hand::add);
@@ -108,11 +108,11 @@ final class PaymentActivity implements Activity {
 
     private void hold(MacCoin coin) {
         ClientId payee = receiver();
-        long deadline = place.calendar().readingAfter(1 + random.below(READINGS_MAX));
-        place.expect(purse.hold(List.of(coin), payee, deadline)
+        long deadline = role.calendar().readingAfter(1 + random.below(READINGS_MAX));
+        role.expect(wallet.hold(List.of(coin), payee, deadline)
                 .thenAccept(answer -> answer.value().ifPresent(escrow -> {
                     held.add(escrow);
-                    place.mail(payee).escrows().add(escrow);
+                    role.mail(payee).escrows().add(escrow);
                 })));
     }
 }

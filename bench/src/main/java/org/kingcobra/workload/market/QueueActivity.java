@@ -11,7 +11,7 @@ import org.kingcobra.request.QueueClient;
 import org.kingcobra.request.TopicClient;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 
 /** One queue that is often full, and one topic. */
 final class QueueActivity implements Activity {
@@ -19,15 +19,15 @@ final class QueueActivity implements Activity {
     static final int CAPACITY = 3;
     private static final String TOPIC = "news";
 
-    private final Place place;
+    private final Role role;
     private final RandomStream random;
     private final QueueClient queues;
     private final TopicClient topics;
     private final ArrayDeque<Long> claimed = new ArrayDeque<>();
     private long heard;
 
-    QueueActivity(Place place, Client client, RandomStream random) {
-        this.place = place;
+    QueueActivity(Role role, Client client, RandomStream random) {
+        this.role = role;
         this.random = random;
         MarketClient market = new MarketClient(client);
         this.queues = market.queues();
@@ -36,38 +36,37 @@ final class QueueActivity implements Activity {
 
     @Override
     public void go() {
-        if (place.isFounder()) {
-            place.once("queue", () -> queues.create(QUEUE, CAPACITY).thenApply(Answer::isDone));
-            place.once("topic", () -> topics.create(TOPIC).thenApply(Answer::isDone));
+        if (role.isFounder()) {
+            role.once("queue", () -> queues.create(QUEUE, CAPACITY).thenApply(Answer::isDone));
+            role.once("topic", () -> topics.create(TOPIC).thenApply(Answer::isDone));
         }
-        place.once("subscription", () -> topics.subscribe(TOPIC).thenApply(Answer::isDone));
+        role.once("subscription", () -> topics.subscribe(TOPIC).thenApply(Answer::isDone));
         ByteString body = ByteString.copyFromUtf8("item " + random.below(100));
         switch (random.below(8)) {
-            case 0, 1 -> place.expect(queues.enqueue(QUEUE, body));
+            case 0, 1 -> role.expect(queues.enqueue(QUEUE, body));
             case 2, 3 ->
-                place.expect(queues.claim(QUEUE, lease())
+                role.expect(queues.claim(QUEUE, lease())
                         .thenAccept(answer -> answer.value()
                                 .ifPresent(claim -> work(claim.item().number()))));
             case 4, 5 ->
-                Optional.ofNullable(claimed.poll())
-                        .ifPresent(number -> place.expect(queues.acknowledge(QUEUE, number)));
-            case 6 -> place.expect(topics.publish(TOPIC, body));
+                Optional.ofNullable(claimed.poll()).ifPresent(number -> role.expect(queues.acknowledge(QUEUE, number)));
+            case 6 -> role.expect(topics.publish(TOPIC, body));
             default ->
-                place.expect(topics.fetch(TOPIC, heard + 1, 4)
+                role.expect(topics.fetch(TOPIC, heard + 1, 4)
                         .thenAccept(answer -> answer.value().ifPresent(page -> heard = page.nextNumber() - 1)));
         }
     }
 
-    /** Some is done at once, some later and some never. */
+    /** Some items are acknowledged at once, some later and some never. */
     private void work(long number) {
         if (random.below(2) == 0) {
-            place.expect(queues.acknowledge(QUEUE, number));
+            role.expect(queues.acknowledge(QUEUE, number));
         } else {
             claimed.add(number);
         }
     }
 
     private long lease() {
-        return Math.min(MarketLimits.LEASE_MICROS_MAX, place.calendar().readingMicros() * (1 + random.below(3)));
+        return Math.min(MarketLimits.LEASE_MICROS_MAX, role.calendar().readingMicros() * (1 + random.below(3)));
     }
 }

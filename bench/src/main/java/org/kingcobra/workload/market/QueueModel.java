@@ -16,7 +16,7 @@ import org.kingcobra.request.MarketCommands.Enqueue;
 import org.kingcobra.request.MarketCommands.EnqueuedItem;
 import org.kingcobra.request.MarketStatus;
 
-/** The one queue: its items in order, and which are claimed by whom until when. */
+/** A reference model of the queue: its items in order, and each claim with its holder and deadline. */
 final class QueueModel {
     private record Lease(ClientId claimant, long untilMicros) {}
 
@@ -24,12 +24,12 @@ final class QueueModel {
     private final TreeSet<Long> ready = new TreeSet<>();
     private final TreeMap<Long, Lease> leases = new TreeMap<>();
 
-    /** @param wrong is told of answers that are not as they must be */
+    /** @param wrong receives the wrong answers */
     QueueModel(List<String> wrong) {
         this.wrong = wrong;
     }
 
-    /** What was claimed and not acknowledged is ready again, at its old place. */
+    /** A claimed item that was not acknowledged becomes ready again, at its old position. */
     void onTime(long nowMicros) {
         List<Long> lapsed = leases.entrySet().stream()
                 .filter(lease -> lease.getValue().untilMicros() <= nowMicros)

@@ -9,21 +9,21 @@ import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 
 /** Readings that a sensor signs to one receiver, who compares them with the order. A cheat signs another value. */
 final class ReadingActivity implements Activity {
-    /** A reading that stands in the order. */
+    /** A reading that the group has ordered. */
     record Standing(FusionConfig config, Reading reading) {}
 
-    private final Place place;
+    private final Role role;
     private final RandomStream random;
     private final FusionClient client;
     private final ArrayDeque<Standing> standing;
 
-    /** @param standing readings of this sensor to which the order has agreed, as they come */
-    ReadingActivity(Place place, Client client, RandomStream random, ArrayDeque<Standing> standing) {
-        this.place = place;
+    /** @param standing receives this sensor's readings when the group has ordered them */
+    ReadingActivity(Role role, Client client, RandomStream random, ArrayDeque<Standing> standing) {
+        this.role = role;
         this.random = random;
         this.client = new FusionClient(client);
         this.standing = standing;
@@ -34,23 +34,23 @@ final class ReadingActivity implements Activity {
         if (random.below(2) == 0) {
             Optional.ofNullable(standing.poll()).ifPresent(this::tell);
         } else {
-            Optional.ofNullable(place.mail(place.id()).readings().poll())
-                    .ifPresent(reading -> place.expect(client.show(reading)));
+            Optional.ofNullable(role.mail(role.id()).readings().poll())
+                    .ifPresent(reading -> role.expect(client.show(reading)));
         }
     }
 
     private void tell(Standing said) {
-        var receiver = place.other(random);
+        var receiver = role.other(random);
         Reading reading = said.reading();
-        if (place.isCheat()) {
+        if (role.isCheat()) {
             Reading other = new Reading(reading.round(), reading.lo() - 1, reading.hi() - 1);
-            place.mail(receiver)
+            role.mail(receiver)
                     .readings()
-                    .add(SignedReading.of(place.signer(), place.group(), receiver, said.config(), other));
+                    .add(SignedReading.of(role.signer(), role.group(), receiver, said.config(), other));
         } else {
-            place.expect(client.sign(place.signer(), place.group(), receiver, said.config(), reading)
+            role.expect(client.sign(role.signer(), role.group(), receiver, said.config(), reading)
                     .thenAccept(answer -> answer.value()
-                            .ifPresent(signed -> place.mail(receiver).readings().add(signed))));
+                            .ifPresent(signed -> role.mail(receiver).readings().add(signed))));
         }
     }
 }

@@ -22,10 +22,10 @@ import org.kingcobra.fusion.service.FusionStatus;
 
 /** How many readings count in each round, by the rules under which they were signed. */
 final class RoundModel {
-    private record Place(long epoch, long round) {}
+    private record RoundKey(long epoch, long round) {}
 
     private final Map<Digest, Long> epochs = new HashMap<>(); // never iterated
-    private final Map<Place, Integer> readings = new HashMap<>(); // never iterated
+    private final Map<RoundKey, Integer> readings = new HashMap<>(); // never iterated
 
     void answered(ByteString payload, Reply reply) {
         NamedRequest.decode(payload, CreateChannel.class)
@@ -48,14 +48,14 @@ final class RoundModel {
         for (int i = 0; i < statuses.size(); i++) {
             if (statuses.get(i) == FusionStatus.ACCEPTED) {
                 long epoch = epochs.getOrDefault(submission.rules(), 0L);
-                readings.merge(new Place(epoch, submission.readings().get(i).round()), 1, Integer::sum);
+                readings.merge(new RoundKey(epoch, submission.readings().get(i).round()), 1, Integer::sum);
             }
         }
     }
 
-    /** What is wrong with a round that was closed; all sensors are honest. */
+    /** The error in a closed round, if any. All sensors are honest. */
     Optional<String> wrong(ClosedRound closed) {
-        int signed = readings.getOrDefault(new Place(closed.epoch(), closed.round()), 0);
+        int signed = readings.getOrDefault(new RoundKey(closed.epoch(), closed.round()), 0);
         OptionalInt present = present(closed.result());
         if (present.isPresent() && present.getAsInt() != signed) {
             return Optional.of(closed + " is made of " + present.getAsInt() + " readings, and " + signed

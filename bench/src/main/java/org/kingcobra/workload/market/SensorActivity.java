@@ -17,7 +17,7 @@ import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 import org.kingcobra.workload.market.ReadingActivity.Standing;
 
 /** Sensors of one quantity, whose owner changes the rules while readings are on their way. */
@@ -26,7 +26,7 @@ final class SensorActivity implements Activity {
     private static final long RANGE = 10_000;
     private static final int WIDTH_MAX = 100;
 
-    private final Place place;
+    private final Role role;
     private final RandomStream random;
     private final FusionClient client;
     private final ArrayDeque<Standing> standing;
@@ -34,9 +34,9 @@ final class SensorActivity implements Activity {
     /** The last round that this run of the program has measured. */
     private long measured;
 
-    /** @param standing is told of readings to which the order has agreed */
-    SensorActivity(Place place, Client client, RandomStream random, ArrayDeque<Standing> standing) {
-        this.place = place;
+    /** @param standing receives the readings that the group has ordered */
+    SensorActivity(Role role, Client client, RandomStream random, ArrayDeque<Standing> standing) {
+        this.role = role;
         this.random = random;
         this.client = new FusionClient(client);
         this.standing = standing;
@@ -44,32 +44,32 @@ final class SensorActivity implements Activity {
 
     @Override
     public void go() {
-        if (place.isFounder()) {
-            place.once("channel", () -> client.create(CHANNEL, rules()).thenApply(Answer::isDone));
+        if (role.isFounder()) {
+            role.once("channel", () -> client.create(CHANNEL, rules()).thenApply(Answer::isDone));
         }
         if (config.isEmpty() || random.below(8) == 0) {
-            place.expect(client.config(CHANNEL).thenAccept(answer -> config = answer.value()));
-        } else if (place.isFounder() && random.below(6) == 0) {
-            place.expect(client.reconfigure(CHANNEL, rules()).thenAccept(answer -> config = answer.value()));
-        } else if (place.calendar().round() > measured) {
-            measured = place.calendar().round();
+            role.expect(client.config(CHANNEL).thenAccept(answer -> config = answer.value()));
+        } else if (role.isFounder() && random.below(6) == 0) {
+            role.expect(client.reconfigure(CHANNEL, rules()).thenAccept(answer -> config = answer.value()));
+        } else if (role.calendar().round() > measured) {
+            measured = role.calendar().round();
             submit(config.get(), read(measured));
         }
     }
 
     private void submit(FusionConfig rules, Reading reading) {
-        place.expect(client.submit(rules, reading).thenAccept(answer -> {
+        role.expect(client.submit(rules, reading).thenAccept(answer -> {
             if (answer.value().equals(Optional.of(List.of(FusionStatus.ACCEPTED)))) {
                 standing.add(new Standing(rules, reading));
             }
         }));
     }
 
-    /** With other limits each time: honest readings keep to the widest alone. */
+    /** The limits differ each time. Honest readings keep only to the widest. */
     private ChannelRules rules() {
         List<Sensor> sensors = new ArrayList<>();
-        for (int i = 0; i < place.all().size(); i++) {
-            sensors.add(new Sensor(place.all().get(i), "sensor-" + i));
+        for (int i = 0; i < role.all().size(); i++) {
+            sensors.add(new Sensor(role.all().get(i), "sensor-" + i));
         }
         return new ChannelRules(
                 new ChannelRules.Unit("celsius", 1),
@@ -77,11 +77,11 @@ final class SensorActivity implements Activity {
                 (sensors.size() - 1) / 2,
                 new ReadingLimits(-RANGE, RANGE, 0, WIDTH_MAX / (1 + random.below(3))),
                 random.pick(Estimator.class),
-                CloseRule.completeOrAfter(place.calendar().readingMicros()),
+                CloseRule.completeOrAfter(role.calendar().readingMicros()),
                 1);
     }
 
-    /** As wide as the rules allow that the sensor knows, and never the same if it looks again. */
+    /** A reading as wide as the known rules allow. A second reading is never the same. */
     private Reading read(long round) {
         int width = (int) config.orElseThrow().rules().limits().maxWidth();
         long lo = truth(round) - random.below(width + 1);

@@ -21,7 +21,7 @@ import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
-import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Role;
 
 /**
  * Offers and requests. Most are answered, and the others are declined or expire. If the goods have a dispute window, buyers
@@ -40,7 +40,7 @@ final class TradeActivity implements Activity {
     /** A buyer remembers a purchase until it has looked it up. */
     private static final int PURCHASES_AT_ONCE = 2;
 
-    private final Place place;
+    private final Role role;
     private final RandomStream random;
     private final Client client;
     private final MarketClient market;
@@ -52,40 +52,40 @@ final class TradeActivity implements Activity {
 
     /** @param court present if the goods have a dispute window */
     TradeActivity(
-            Place place, Client client, RandomStream random, PaymentActivity paying, Optional<CourtActivity> court) {
+            Role role, Client client, RandomStream random, PaymentActivity paying, Optional<CourtActivity> court) {
         this.client = client;
         this.court = court;
-        this.place = place;
+        this.role = role;
         this.random = random;
         this.market = new MarketClient(client);
         this.paying = paying;
-        this.ids = MessageIds.of(place.id(), -1, () -> place.calendar().nowMicros() / 1_000);
+        this.ids = MessageIds.of(role.id(), -1, () -> role.calendar().nowMicros() / 1_000);
         market.onRequests(TYPE, request -> {
-            if (request.provider().equals(place.id())) {
+            if (request.provider().equals(role.id())) {
                 orders.add(request);
             }
         });
         market.onReplies(this::inspect);
-        place.expect(market.settle()
+        role.expect(market.settle()
                 .thenAccept(settled -> settled.orThrow()
                         .forEach(one -> one.answer().value().ifPresent(request -> bought.add(request.id())))));
     }
 
     @Override
     public void go() {
-        if (place.isFounder()) {
+        if (role.isFounder()) {
             TypeTerms terms = TypeTerms.NONE
                     .withDefectPermille(DEFECT_PERMILLE)
                     .withDisputeWindowMicros(court.isPresent() ? micros(READINGS_MAX) : 0);
-            place.once(
+            role.once(
                     "type",
                     () -> client.submit(new DefineType(TYPE, "translation", Optional.empty(), terms))
                             .thenApply(Answer::isDone));
         }
         long timeFrame = micros(1 + random.below(READINGS_MAX));
-        place.once(
+        role.once(
                 "offer",
-                () -> market.offer(TYPE, "seller-" + place.me(), PaymentActivity.VALUE, timeFrame)
+                () -> market.offer(TYPE, "seller-" + role.me(), PaymentActivity.VALUE, timeFrame)
                         .thenApply(Answer::isDone));
         if (!orders.isEmpty()) {
             deliver();
@@ -98,7 +98,7 @@ final class TradeActivity implements Activity {
 
     private long micros(int readings) {
         return Math.min(
-                MarketLimits.TIME_FRAME_MICROS_MAX, readings * place.calendar().readingMicros());
+                MarketLimits.TIME_FRAME_MICROS_MAX, readings * role.calendar().readingMicros());
     }
 
     private void buy(MacCoin coin) {
@@ -111,13 +111,13 @@ final class TradeActivity implements Activity {
                 0,
                 ByteString.EMPTY,
                 Optional.empty());
-        place.expect(market.request(order)
+        role.expect(market.request(order)
                 .thenAccept(answer -> answer.value().ifPresent(request -> bought.add(request.id()))));
     }
 
     /** Half of the orders go to one cheating seller, so that its score rises. */
     private ClientId seller() {
-        return place.me() != 1 && random.below(2) == 0 ? place.all().get(1) : place.other(random);
+        return role.me() != 1 && random.below(2) == 0 ? role.all().get(1) : role.other(random);
     }
 
     /** Answers the oldest or the newest order, if there is one. */
@@ -126,25 +126,25 @@ final class TradeActivity implements Activity {
         if (order == null) {
             return;
         }
-        boolean isPoor = place.isCheatingSeller() && random.below(4) > 0;
-        place.expect(
+        boolean isPoor = role.isCheatingSeller() && random.below(4) > 0;
+        role.expect(
                 random.below(8) == 0
                         ? market.decline(order.id(), "sold out")
                         : market.reply(order.id(), PaymentActivity.VALUE, isPoor ? POOR : GOOD));
     }
 
     private void lookUp(RequestId request) {
-        place.expect(market.lookUp(request).thenAccept(answer -> answer.value().ifPresent(this::inspect)));
+        role.expect(market.lookUp(request).thenAccept(answer -> answer.value().ifPresent(this::inspect)));
     }
 
     private void inspect(ServiceRequest request) {
         if (court.isEmpty() || request.state() == RequestState.OPEN || request.state() == RequestState.DECLINED) {
             return;
         }
-        if (place.isRival() || !request.settlement().reply().equals(GOOD)) {
+        if (role.isRival() || !request.settlement().reply().equals(GOOD)) {
             court.get().dispute(request.id());
         } else if (random.below(2) == 0) {
-            place.expect(client.submit(new AcceptGoods(request.id())));
+            role.expect(client.submit(new AcceptGoods(request.id())));
         }
     }
 }

@@ -18,29 +18,30 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
- * Executes the dearest envelope of each command on one replica, without a group: the same envelope again while operations of it are
- * AHEAD, as replicas do. Time is the thread's own processor time, the signature's check included, and the dearest batch counts.
+ * Executes the most expensive envelope of each command on one replica, without a group. As a replica does, it repeats
+ * the envelope while any of its operations is AHEAD. It measures the thread's processor time, including the signature
+ * check, and reports the most expensive batch.
  */
 public final class CostTable {
-    /** What one envelope may cost a replica in one batch. */
+    /** The time that one envelope may cost a replica in one batch. */
     public static final int BATCH_MILLIS_MAX = 100;
 
-    /** An envelope that waits longer is measured so far. */
+    /** An envelope that needs more batches is measured only up to this one. */
     private static final int BATCHES_MAX = 8;
 
-    /** Of each batch the fastest run counts: the others met the compiler, the collector or a busy machine. */
+    /** The fastest run of each batch counts. The compiler, the collector or a busy machine disturbed the others. */
     private static final int RUNS = 5;
 
     private static final String LINE = "%-12s %-28s %10s %8s %10s %14s %10s%n";
 
     /**
-     * What one envelope came to.
+     * The cost of one envelope.
      *
-     * @param batchNanos processor time in the batch in which it cost most
-     * @param batches in which it was executed
-     * @param rootNanos to digest what it changed, for the next checkpoint
-     * @param bytes by which it made the snapshot of all services larger
-     * @param done operations that were done, of {@code operations}; the others were refused
+     * @param batchNanos the processor time of its most expensive batch
+     * @param batches the number of batches in which it was executed
+     * @param rootNanos the time to digest its changes for the next checkpoint
+     * @param bytes the growth of the snapshot of all services
+     * @param done how many of the {@code operations} succeeded; the others were refused
      */
     public record Cost(
             String service,
@@ -86,7 +87,7 @@ public final class CostTable {
     /** @param batchNanos the fastest run of each batch so far */
     private static Cost run(ServiceCosts.Case command, long[] batchNanos) {
         ServiceHarness replica = ServiceHarness.with(command.mounts().toArray(Mount[]::new));
-        ServiceCosts.Asked asked = command.dearest().apply(replica);
+        ServiceCosts.Asked asked = command.worstCase().apply(replica);
         ByteString envelope = envelope(replica, asked);
         long bytesBefore = stateBytes(replica);
         replica.stateRoots();
@@ -125,7 +126,7 @@ public final class CostTable {
         return new EnvelopeSigner(ServiceHarness.groupId(), asked.client()).sign(first, first, operations);
     }
 
-    /** Of the services alone: what the host remembers of a client has a limit of its own. */
+    /** The state of the services alone, because the client table has a limit of its own. */
     private static long stateBytes(ServiceHarness replica) {
         return replica.snapshot().byCollection().entrySet().stream()
                 .filter(collection -> !collection.getKey().startsWith("host/"))
@@ -138,7 +139,7 @@ public final class CostTable {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
-    /** The table for people. */
+    /** Formats the table as text. */
     public static String text(List<Cost> costs) {
         StringBuilder text = new StringBuilder(String.format(
                 Locale.ROOT, LINE, "service", "command", "ms a batch", "batches", "root ms", "lasting bytes", "done"));

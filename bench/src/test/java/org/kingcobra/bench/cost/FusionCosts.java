@@ -151,7 +151,7 @@ public final class FusionCosts {
         return replica.client(EVE).call(new CreateChannel(name, rules));
     }
 
-    /** So many sensors report in all open rounds, each something else. */
+    /** This number of sensors report different values in all open rounds. */
     private static void fill(ServiceHarness replica, FusionConfig config, int sensors) {
         for (int number = 0; number < sensors; number++) {
             replica.client(sensor(number)).call(new SubmitReadings(config, readings(ROUNDS, 5 + number)));

@@ -193,7 +193,7 @@ public final class LedgerCosts {
         }
     }
 
-    /** All that fits into an envelope of commands that name so many different coins each. */
+    /** Fills an envelope with commands that each name this number of different coins. */
     private static Asked columns(
             ServiceHarness replica, int coinsEach, Function<List<Spend>, RequestedOperation> command) {
         million(replica);
@@ -252,7 +252,7 @@ public final class LedgerCosts {
         return PaymentSlip.sign(ServiceHarness.groupId(), EVE, 0, spends, Long.MAX_VALUE);
     }
 
-    /** Sends the first coin to its own holder, so often, in as many periods as that takes. */
+    /** Sends the first coin to its own holder this number of times, over as many periods as that takes. */
     private static void moveOn(ServiceHarness replica, int times) {
         LedgerConfiguration.Budget budget = LedgerConfiguration.Budget.USUAL;
         for (int hop = 0; hop < times; hop += budget.coinMoves()) {

@@ -46,7 +46,7 @@ import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.request.TypeId;
 
-/** The market's rows: Eve asks for as much as she can, where others have taken all places before her. */
+/** The market's rows. Eve sends the largest commands, after others have filled the market's tables. */
 public final class MarketCosts {
     static final Identity MINT = Identities.wellKnown("costs mint");
     static final Identity EVE = Identities.wellKnown("costs eve");
@@ -257,7 +257,7 @@ public final class MarketCosts {
         return new DecideSuggestion(1 + number, false, "x".repeat(MarketLimits.SUGGESTION_CHARACTERS));
     }
 
-    /** Many who sell one thing for nothing. */
+    /** Creates many sellers that offer one thing for free. */
     private static void sellers(ServiceHarness replica) {
         asked(replica, BOB, 1, i -> type(TYPE));
         crowd(replica, SELLERS, 1, i -> offer(TYPE));
@@ -275,7 +275,7 @@ public final class MarketCosts {
                 i -> new Subscribe("t" + i % 256));
     }
 
-    /** Lets as many people as it takes do something so many times, each as often as one may. */
+    /** Repeats an action a number of times. Each key acts as often as it may, and then a new key continues. */
     private static void crowd(ServiceHarness replica, int times, int each, IntFunction<Request<?>> command) {
         for (int first = 0; first < times; first += each) {
             int offset = first;

@@ -12,9 +12,12 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** The commands of one service, each with the dearest envelope that a client may send, for {@link CostTable} to measure. */
+/**
+ * The commands of one service, each with the most expensive envelope that a client may send, for {@link CostTable} to
+ * measure.
+ */
 public final class ServiceCosts {
-    /** Room in an envelope for all but its operations. */
+    /** The bytes of an envelope apart from its operations. */
     private static final int ENVELOPE_SPARE_BYTES = 1 << 10;
 
     /**
@@ -35,8 +38,8 @@ public final class ServiceCosts {
         }
     }
 
-    /** A command's name, and what brings a fresh replica into the state in which it is dearest and then builds the envelope. */
-    record Case(String service, String command, List<Mount> mounts, Function<ServiceHarness, Asked> dearest) {}
+    /** A command's name, and a function that prepares a fresh replica for the worst case and builds the envelope. */
+    record Case(String service, String command, List<Mount> mounts, Function<ServiceHarness, Asked> worstCase) {}
 
     private final String service;
     private final List<Mount> mounts;
@@ -48,8 +51,8 @@ public final class ServiceCosts {
     }
 
     /** Adds a row to the table. */
-    public ServiceCosts add(String command, Function<ServiceHarness, Asked> dearest) {
-        cases.add(new Case(service, command, mounts, dearest));
+    public ServiceCosts add(String command, Function<ServiceHarness, Asked> worstCase) {
+        cases.add(new Case(service, command, mounts, worstCase));
         return this;
     }
 
@@ -57,9 +60,10 @@ public final class ServiceCosts {
         return List.copyOf(cases);
     }
 
-    /** How many operations of so many bytes fit into one envelope. */
+    /** How many operations of this size fit into one envelope. */
     public static int timesInAnEnvelope(int payloadBytes) {
-        int room = Limits.ENVELOPE_BYTES_MAX - ENVELOPE_SPARE_BYTES;
-        return Math.min(Limits.ENVELOPE_OPERATIONS_MAX, room / (payloadBytes + Limits.OPERATION_OVERHEAD_BYTES));
+        int capacityBytes = Limits.ENVELOPE_BYTES_MAX - ENVELOPE_SPARE_BYTES;
+        return Math.min(
+                Limits.ENVELOPE_OPERATIONS_MAX, capacityBytes / (payloadBytes + Limits.OPERATION_OVERHEAD_BYTES));
     }
 }

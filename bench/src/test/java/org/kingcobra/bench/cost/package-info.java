@@ -1,6 +1,6 @@
 /**
- * What the dearest envelope of each command costs one replica: the subcommand {@code bench costs}. A service adds its commands to a
- * {@link org.kingcobra.bench.cost.ServiceCosts} of its own. Open that first.
+ * Measures the most expensive envelope of each command on one replica. Each service lists its commands in a {@link
+ * org.kingcobra.bench.cost.ServiceCosts}, and {@code CommandCostsIT} runs them.
  */
 @NullMarked
 package org.kingcobra.bench.cost;

@@ -15,7 +15,7 @@ class MicrobenchmarksTest {
     private static final WindowPlan SHORT = new WindowPlan(1, 10, 10);
 
     @Test
-    void everySizeOfRoundIsARowThatTellsItsAllocation() {
+    void everySizeOfRoundHasARowWithItsAllocation() {
         List<BenchRow> rows = Microbenchmarks.run("FuseBenchmark", SHORT, 1);
         assertEquals(
                 List.of("jmh-fuse-10-2", "jmh-fuse-100-24", "jmh-fuse-1000-249"),

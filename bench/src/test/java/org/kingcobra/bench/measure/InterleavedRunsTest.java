@@ -46,7 +46,7 @@ class InterleavedRunsTest {
     }
 
     @Test
-    void whoFellSilentIsNamed() {
+    void anEntrantThatDoesNotAnswerIsNamed() {
         Entrant silent = new Entrant("mute", "title", "operations", nanos -> {
             throw new LoadFailedException("no answer");
         });

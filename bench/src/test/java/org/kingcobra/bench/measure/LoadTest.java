@@ -23,7 +23,7 @@ class LoadTest {
     }
 
     @Test
-    void aClosedLoopWithoutAnAnswerHasNoNumber() {
+    void aClosedLoopWithoutAnAnswerFails() {
         ClosedLoop loop = new ClosedLoop(2, client -> {
             throw new LoadFailedException("no echo");
         });
@@ -33,7 +33,7 @@ class LoadTest {
     }
 
     @Test
-    void aBugInTheLoadHasNoNumberEither() {
+    void aBugInTheLoadFailsTheMeasurement() {
         ClosedLoop loop = new ClosedLoop(1, client -> {
             throw new IllegalStateException("bug");
         });
@@ -74,7 +74,7 @@ class LoadTest {
     }
 
     @Test
-    void aRefusedRequestOfAPipelineHasNoNumber() {
+    void aRefusedRequestFailsThePipeline() {
         Pipeline pipeline = new Pipeline(new Pipeline.Shape(1, 2, 1), (client, receipt) -> receipt.failed("status 5"));
         assertEquals(
                 "status 5",

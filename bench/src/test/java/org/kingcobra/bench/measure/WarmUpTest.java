@@ -16,12 +16,12 @@ class WarmUpTest {
     }
 
     @Test
-    void itEndsWhenTheCompilerRests() {
+    void theWarmUpEndsWhenTheCompilerIsIdle() {
         assertEquals(4, windows(window -> window < 4 ? 50 : 9));
     }
 
     @Test
-    void itTakesAllWindowsWhereTheCompilerIsBusyOrNotMeasured() {
+    void theWarmUpTakesAllWindowsIfTheCompilerIsBusyOrNotMeasured() {
         assertEquals(WarmUp.WINDOWS_MAX, windows(window -> 10));
         assertEquals(WarmUp.WINDOWS_MAX, windows(window -> Window.NOT_MEASURED));
     }

@@ -48,7 +48,7 @@ class PatchedClassesTest {
     }
 
     @Test
-    void aSourceThatIsNotShippedIsMissedByName() {
+    void aMissingSourceIsReportedByName() {
         var thrown = assertThrows(IllegalArgumentException.class, () -> ShippedSources.of("org.kingcobra.Nowhere"));
         assertTrue(String.valueOf(thrown.getMessage()).contains("org.kingcobra.Nowhere"), thrown::getMessage);
     }

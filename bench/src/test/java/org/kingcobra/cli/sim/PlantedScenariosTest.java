@@ -15,7 +15,7 @@ import org.kingcobra.planted.PlantedBugs;
 import org.kingcobra.planted.World;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** Checks that seldom have anything to find do find what they are there for. */
+/** Checks that seldom fail still detect the bugs that they exist for. */
 @Tag("full")
 class PlantedScenariosTest {
     private static final int SEEDS = 20;
@@ -36,7 +36,7 @@ class PlantedScenariosTest {
                         "I16",
                         "counter:" + SETTINGS + ":within.clock20000:byz,1,0-ever,FALSE_TIME"),
                 Arguments.of("vote-counted-twice", "I10", "court:" + LONG_ENOUGH_FOR_CASES + ":within.clock20000:none"),
-                // no replica hears another for a while, and all hear the client who floods them
+                // no replica hears another for a while, and all hear the client that floods them
                 Arguments.of(
                         "pool-without-limit",
                         "I13",

@@ -26,7 +26,7 @@ class PlantedTableTest {
 
     /** Half way between two the lower counts. */
     @Test
-    void theMedianIsOfWhatWasFound() {
+    void theMedianCountsOnlyFoundBugs() {
         PlantedBug bug = PlantedBugs.ALL.get(0);
         Outcome missed = Outcome.missed(bug, 10, 1);
         assertEquals(0, PlantedTable.medianFaults(List.of(missed)));
@@ -35,7 +35,7 @@ class PlantedTableTest {
     }
 
     @Test
-    void aRowSaysWhatWasPlantedAndHowItWasSeen() {
+    void aRowNamesThePlantedBugAndItsViolation() {
         PlantedBug bug = PlantedBugs.ALL.get(0);
         String table = PlantedTable.of(new PlantedSearch(7, 20_000, 2, Optional.empty()), List.of(found(bug, 2)));
         assertTrue(table.contains("| VoteBox | 4 | 3 | 0.5 | 2 | I1 at 5 us: a \\| b |"), table);
@@ -43,9 +43,9 @@ class PlantedTableTest {
         assertTrue(table.contains("Median shrunk plan: 2 faults"), table);
     }
 
-    /** {@code docs/planted-bugs.md} is of the bugs that there are, and says that each was found. */
+    /** {@code docs/planted-bugs.md} lists exactly the existing bugs, and reports each as found. */
     @Test
-    void thePublishedTableTellsOfEveryBugThatItWasFound() throws IOException {
+    void thePublishedTableListsEveryBugAsFound() throws IOException {
         TreeMap<String, String> rows = new TreeMap<>();
         for (String line : Files.readAllLines(Path.of("..", "docs", "planted-bugs.md"))) {
             Matcher row = ROW.matcher(line);

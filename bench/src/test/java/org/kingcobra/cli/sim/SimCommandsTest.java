@@ -73,7 +73,7 @@ class SimCommandsTest {
     }
 
     @Test
-    void aReplayTellsInAFewLinesWhatHappened() {
+    void aReplayReportsItsResultInAFewLines() {
         String replay = aReplayString();
         CommandRun run = CommandRun.of("sim", "replay", replay);
         assertEquals(ExitCode.OK, run.status(), run::err);
@@ -97,30 +97,30 @@ class SimCommandsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "sim run --replicas 3 | expected --replicas from 4 to 100, got 3",
-                "sim run --seconds 0 | expected --seconds of at least 1, got 0",
-                "sim run --schedules 0 | expected --schedules of at least 1, got 0",
-                "sim run --threads 0 | expected --threads from 1 to 256, got 0",
-                "sim run --threads 100000 | expected --threads from 1 to 256, got 100000",
-                "sim planted --threads 100000 | expected --threads from 1 to 256, got 100000",
+                "sim run --replicas 3 | invalid --replicas: expected 4 to 100, got 3",
+                "sim run --seconds 0 | invalid number: expected --seconds of at least 1, got 0",
+                "sim run --schedules 0 | invalid number: expected --schedules of at least 1, got 0",
+                "sim run --threads 0 | invalid --threads: expected 1 to 256, got 0",
+                "sim run --threads 100000 | invalid --threads: expected 1 to 256, got 100000",
+                "sim planted --threads 100000 | invalid --threads: expected 1 to 256, got 100000",
                 "sim run --seconds soon | expected a whole number from -2147483648 to 2147483647, got \"soon\"",
                 "sim run --seed 1e9 | expected a whole number from -9223372036854775808 to 9223372036854775807",
-                "sim run --hashes | expected --schedules with --hashes",
+                "sim run --hashes | --hashes needs a fixed number of schedules: add --schedules",
                 "sim run --faults rain | but was 'rain'",
-                "sim run --workload rain | expected --workload from [append-log, counter, court, heavy, market, money, register, sensors, upgrade], got 'rain'",
-                "sim replay v0:4 | \"v0:4\" is no replay string: expected a replay string of version v2, got 'v0'",
-                "sim explain v1 --html page.html | is no replay string",
+                "sim run --workload rain | unknown --workload: expected one of [append-log, counter, court, heavy, market, money, register, sensors, upgrade], got 'rain'",
+                "sim replay v0:4 | \"v0:4\" is not a replay string: expected a replay string of version v2, got 'v0'",
+                "sim explain v1 --html page.html | is not a replay string",
                 "sim replay v1\u001b[31m:4 | got 'v1\\u{1b}[31m'",
                 "sim replay v2:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:none | belongs to a test, as its workload is none of [append-log, counter, court, heavy, market, money, register, sensors, upgrade]: replay it there, with @SimTest(replay = \"...\")",
                 "sim explain REPLAY --html no/such/page.html | \"no/such/page.html\", whose folder does not exist",
                 "sim explain REPLAY --html . | \".\", which is a folder",
                 "sim planted --docs no/such/table.md | \"no/such/table.md\", whose folder does not exist",
-                "sim planted --no-shrink --docs table.md | expected --docs without --no-shrink",
-                "sim replay --shrink --bug same-vote-counts-again REPLAY | expected --bug without --shrink",
+                "sim planted --no-shrink --docs table.md | remove --no-shrink",
+                "sim replay --shrink --bug same-vote-counts-again REPLAY | remove --shrink",
                 "sim planted --bug no-such-bug | no planted bug is named \"no-such-bug\"; there are ",
                 "sim | Missing required subcommand",
             })
-    void whatIsTypedWronglyIsRefusedWithWhatWasExpected(String arguments, String expected) {
+    void invalidArgumentsAreRefusedWithTheExpectedForm(String arguments, String expected) {
         CommandRun run =
                 CommandRun.of(arguments.replace("REPLAY", aReplayString()).split(" "));
         assertEquals(ExitCode.USAGE, run.status());
@@ -129,7 +129,7 @@ class SimCommandsTest {
     }
 
     @Test
-    void aViolationIsToldByWhatShouldHaveHeldAndUnderHowManyFaultyReplicas() {
+    void aViolationNamesItsInvariantAndTheNumberOfFaultyReplicas() {
         Scenario drawn = Scenario.parse("v2:4:3:append-log:2.8.16.1048576.256.200000.50000.500000:4.25.10.20000:300000:"
                 + "beyond:byz,0,0-ever,SILENT+byz,1,0-ever,SILENT");
         CommandRun run = CommandRun.of("sim", "replay", drawn.toString());
@@ -140,7 +140,7 @@ class SimCommandsTest {
     }
 
     @Test
-    void aPlantedBugIsLookedForByName() {
+    void aPlantedBugIsSelectedByName() {
         CommandRun run = CommandRun.of(
                 "sim", "planted", "--bug", "same-vote-counts-again", "--workload", "counter", "--schedules", "40");
         assertTrue(run.lines().get(0).matches("FOUND same-vote-counts-again \\d+ \\d+\\.\\d \\d+"), run::out);

@@ -17,8 +17,9 @@ import org.kingcobra.sim.workload.Size;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
- * Owners with two devices each pay, order and measure with the shipped client classes, whose programs crash at every step. The
- * invariants of each run check that nobody honest is convicted (I10), and that every cheat is whom a victim has reported (I11).
+ * Owners with two devices each pay, order and measure with the shipped client classes, whose programs crash at every
+ * step. The invariants of each run check that no honest client is convicted (I10), and that every reported cheat is
+ * convicted (I11).
  */
 class HonestOwnersTest {
 
@@ -44,7 +45,7 @@ class HonestOwnersTest {
 
     @Test
     @Tag("nightly")
-    void honestOwnersOutlastAHundredThousandDeeds() {
+    void honestOwnersStayUnconvictedOverAHundredThousandActions() {
         trade(100_000, 2_000);
     }
 

@@ -43,7 +43,7 @@ import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violations;
 
-/** The services and the book of promises; where the two are told of different things, that is seen. */
+/** Feeds the services and their model different commands, and expects the invariants to notice. */
 class MarketInvariantsTest {
     private static final Identity MINT = ServiceHarness.identity("mint");
     private static final Identity ALICE = ServiceHarness.identity("alice");
@@ -59,7 +59,7 @@ class MarketInvariantsTest {
             FusionService.MOUNT,
             RequestService.mount(MINT.id()),
             Court.mount(CourtRules.usual(MINT.id(), List.of())));
-    private final MarketModel book = new MarketModel(new ActivityCounts());
+    private final MarketModel model = new MarketModel(new ActivityCounts());
     private final Violations findings = new Violations();
     private MarketInvariants invariants = invariants(Set.of());
     private int eventsSeen;
@@ -77,7 +77,7 @@ class MarketInvariantsTest {
             }
         };
         return new MarketInvariants(
-                new MarketInvariants.Known(book, new ArrayList<>(), cheats, new ActivityCounts()), order, findings);
+                new MarketInvariants.Known(model, new ArrayList<>(), cheats, new ActivityCounts()), order, findings);
     }
 
     private static RequestedOperation spend(int serial, int hop, Identity receiver) {
@@ -99,18 +99,18 @@ class MarketInvariantsTest {
         return order(who, command, command);
     }
 
-    /** The ledger hears of one thing and the book of another. */
-    private Reply order(Identity who, RequestedOperation forLedger, RequestedOperation forBook) {
+    /** The ledger gets one command, and the model another. */
+    private Reply order(Identity who, RequestedOperation forLedger, RequestedOperation forModel) {
         Reply reply = harness.execute(who, forLedger.service(), forLedger.payload());
         long sequence = harness.sequence();
         Ordered command = new Ordered(
                 sequence,
                 0,
                 new OperationId(who.id(), sequence),
-                forBook.payload(),
+                forModel.payload(),
                 0,
                 new Origin(ByteString.EMPTY, 0));
-        book.answered(forBook.service(), command, reply);
+        model.answered(forModel.service(), command, reply);
         look();
         return reply;
     }
@@ -135,7 +135,7 @@ class MarketInvariantsTest {
 
     private void advanceTo(long micros) {
         harness.advanceTo(micros);
-        book.onTime(micros);
+        model.onTime(micros);
         look();
     }
 
@@ -166,7 +166,7 @@ class MarketInvariantsTest {
     void anEscrowThatStaysOpenAfterItsDeadlineIsFound() {
         begin();
         order(ALICE, hold(BOB));
-        book.onTime(DEADLINE);
+        model.onTime(DEADLINE);
         order(ALICE, RequestedOperation.of(new TotalSupply()));
         assertEquals(Set.of("I20"), Set.copyOf(found()));
     }
@@ -195,7 +195,7 @@ class MarketInvariantsTest {
 
     /** Alice promises one coin to two and is convicted: right if she is known to cheat, and a violation if she is honest. */
     @Test
-    void somebodyHonestWhoIsConvictedIsFound() {
+    void aConvictionOfAnHonestClientIsFound() {
         begin();
         order(BOB, slip(0, BOB));
         assertEquals(List.of(), found());
@@ -204,7 +204,7 @@ class MarketInvariantsTest {
     }
 
     @Test
-    void aCheatWhoIsConvictedViolatesNothing() {
+    void aConvictedCheatViolatesNothing() {
         invariants = invariants(Set.of(ALICE.id()));
         begin();
         order(BOB, slip(0, BOB));
@@ -213,7 +213,7 @@ class MarketInvariantsTest {
     }
 
     @Test
-    void aCheatWhoIsProvenAndNotConvictedIsFound() {
+    void aProvenCheatWithoutAConvictionIsFound() {
         invariants = invariants(Set.of(ALICE.id()));
         begin();
         order(BOB, slip(0, BOB));

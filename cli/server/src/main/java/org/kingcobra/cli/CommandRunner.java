@@ -26,15 +26,16 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses a command line, runs its subcommand, and turns a failure into one line and an exit status. */
 @Command(
         name = "kingcobra",
-        description = "A Byzantine-fault-tolerant replicated state machine that names corrupt nodes and proves it.",
+        description = "A Byzantine-fault-tolerant replicated state machine that identifies corrupt nodes and "
+                + "proves their faults.",
         subcommands = HelpCommand.class,
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
-            "0:all went well",
-            "1:it ran and found something wrong (a malformed line, an invariant that failed)",
-            "2:an option or a file is not what was expected; nothing on standard output",
+            "0:success",
+            "1:the command found a problem, such as a malformed line or a violated invariant",
+            "2:an option or a file is invalid; nothing was written to standard output",
             "3:the group could not be started or did not answer, or the output could not be written",
             "4:an approval was recorded, and other key holders must run the same command"
         })

@@ -1,14 +1,14 @@
 package org.kingcobra.cli;
 
-/** What the process's exit status says; the same for every subcommand. */
+/** The exit statuses, which are the same for every subcommand. */
 public final class ExitCode {
-    /** All went well. */
+    /** The command succeeded. */
     public static final int OK = 0;
 
-    /** The command ran and found something wrong: a malformed line, an invariant that failed. */
+    /** The command ran and found a problem, such as a malformed line or a violated invariant. */
     public static final int FOUND_WRONG = 1;
 
-    /** The command did not run: an option or a file is not what was expected. */
+    /** The command did not run, because an option or a file is invalid. */
     public static final int USAGE = 2;
 
     /** The group could not be started or did not answer. */

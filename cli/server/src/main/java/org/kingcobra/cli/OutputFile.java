@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A file that the user names, to be written. */
+/** Checks and writes an output file that the user names. */
 public final class OutputFile {
     private OutputFile() {}
 
-    /** To be called before the work begins whose result the file is to hold. */
+    /** Checks that the file can be written. Call it before the work that produces the content. */
     public static void check(Path file) throws UsageException {
         Optional<String> obstacle = obstacle(file);
         if (obstacle.isPresent()) {
@@ -31,18 +31,17 @@ public final class OutputFile {
     }
 
     private static UsageException refusal(Path file, String obstacle) {
-        return new UsageException(
-                "expected a file that can be written, got " + SafeText.of(file.toString()) + ", " + obstacle);
+        return new UsageException("cannot write " + SafeText.of(file.toString()) + ", " + obstacle);
     }
 
     private static Optional<String> obstacle(Path file) {
         Path folder = file.toAbsolutePath().getParent();
         if (Files.isDirectory(file) || folder == null) {
-            return Optional.of("which is a folder");
+            return Optional.of("which is a folder; choose another file");
         } else if (!Files.isDirectory(folder)) {
-            return Optional.of("whose folder does not exist");
+            return Optional.of("whose folder does not exist; create it first");
         }
         boolean isWritable = Files.isWritable(Files.exists(file) ? file : folder);
-        return isWritable ? Optional.empty() : Optional.of("which may not be written");
+        return isWritable ? Optional.empty() : Optional.of("which is read-only; check its permissions");
     }
 }

@@ -4,9 +4,9 @@ import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Tells on standard error how far work has come once it has taken longer than two seconds, if a person is watching. */
+/** Prints progress on standard error, if that is a terminal and the work has taken more than two seconds. */
 public final class ProgressPrinter {
-    /** Set by the launcher where standard error is a terminal. */
+    /** The launcher sets this property if standard error is a terminal. */
     private static final String WATCHED = "kingcobra.terminal";
 
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);

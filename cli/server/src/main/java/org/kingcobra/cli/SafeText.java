@@ -1,11 +1,11 @@
 package org.kingcobra.cli;
 
-/** Text of unknown origin as it may go to a terminal: short, and without characters that act on it. */
+/** Makes untrusted text safe for a terminal: it shortens the text and escapes control characters. */
 public final class SafeText {
-    /** Characters that are shown; what is longer ends in three dots. */
+    /** The number of characters shown. Longer text ends in three dots. */
     public static final int CHARACTERS_MAX = 60;
 
-    /** Of a line that says what was expected. */
+    /** The limit for a whole error message. */
     static final int LINE_CHARACTERS_MAX = 600;
 
     private static final char LAST_ASCII = 0x7f;
@@ -29,7 +29,7 @@ public final class SafeText {
         return shown.append(text.length() > LINE_CHARACTERS_MAX ? "..." : "").toString();
     }
 
-    /** Whether the text can stand in a result as it is: nothing in it acts on a terminal, ends a line or turns its direction. */
+    /** Whether the text can be printed unchanged: it has no control character, line break or bidirectional mark. */
     public static boolean isHarmless(String text) {
         for (int i = 0; i < text.length(); i++) {
             char character = text.charAt(i);
@@ -72,7 +72,7 @@ public final class SafeText {
         }
     }
 
-    /** Not so control characters, line separators, and marks that turn the direction of what follows. */
+    /** Control characters, line separators and bidirectional marks are not printable. */
     private static boolean prints(int character) {
         return switch (Character.getType(character)) {
             case Character.CONTROL,

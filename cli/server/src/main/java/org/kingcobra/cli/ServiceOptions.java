@@ -42,18 +42,17 @@ public final class ServiceOptions {
     @Option(
             names = "--service",
             paramLabel = "CLASS",
-            description =
-                    "a typed service, whose constructor takes a Definition; it runs beside the standard services. "
-                            + "NAME=CLASS mounts it under that name. "
-                            + "A StateMachine or a Supplier<List<Mount>> runs instead of them. May be repeated")
+            description = "a typed service, whose constructor takes a Definition; it runs beside the standard "
+                    + "services. NAME=CLASS mounts it under that name. A StateMachine or a Supplier<List<Mount>> "
+                    + "replaces the standard services. Repeatable")
     private List<String> classes = new ArrayList<>();
 
     @Option(
             names = "--class-path",
             paramLabel = "PATH",
             split = "${sys:path.separator}",
-            description =
-                    "the jars and folders of those classes and their libraries, as for java -cp; FOLDER/* names all jars in a folder")
+            description = "the jars and folders of the service classes and their libraries, as for java -cp; "
+                    + "FOLDER/* names all jars in a folder")
     private List<String> classPath = new ArrayList<>();
 
     private final List<Mount> typed = new ArrayList<>();
@@ -133,7 +132,8 @@ public final class ServiceOptions {
                         && Modifier.isStatic(each.getModifiers())
                         && List.of(each.getParameterTypes()).equals(List.of(Genesis.class)))
                 .findFirst();
-        checkArgument(name.isEmpty() || definer.isPresent(), "expected NAME=CLASS for a typed service only");
+        checkArgument(
+                name.isEmpty() || definer.isPresent(), "only a typed service can be given a name; use --service CLASS");
         if (definer.isPresent()) {
             Function<Definition, ?> define = service -> call(() -> definer.get().newInstance(service));
             typed.add(name.isPresent() ? Services.mount(name.get(), define) : Services.mount(define));
@@ -145,7 +145,8 @@ public final class ServiceOptions {
         } else {
             checkArgument(
                     factory.isPresent() && genesis.isPresent(),
-                    "expected a class whose constructor takes a Definition, a StateMachine, or a Supplier<List<Mount>>");
+                    "it is not a service: expected a class whose constructor takes a Definition, a "
+                            + "StateMachine, or a Supplier<List<Mount>>");
             addAll(call(() -> factory.get().invoke(null, genesis.get())));
         }
     }
@@ -155,7 +156,7 @@ public final class ServiceOptions {
                 mounts instanceof List<?> list
                         && !list.isEmpty()
                         && list.stream().allMatch(Mount.class::isInstance),
-                "expected it to return a list of at least one Mount");
+                "it supplies no service: expected a list of at least one Mount");
         ((List<?>) mounts).forEach(mount -> others.add((Mount) mount));
     }
 
@@ -168,8 +169,7 @@ public final class ServiceOptions {
                     urls.add(path.toRealPath().toUri().toURL());
                 }
             } catch (IOException e) {
-                throw new UsageException(
-                        SafeText.line("expected jars and folders as --class-path, but " + entry + " cannot be read"));
+                throw new UsageException(SafeText.line("invalid --class-path: " + entry + " cannot be read"));
             }
         }
         return new URLClassLoader(urls.toArray(URL[]::new), ServiceOptions.class.getClassLoader());
@@ -201,7 +201,7 @@ public final class ServiceOptions {
             Throwable cause = requireNonNull(e.getCause());
             throw cause instanceof IllegalArgumentException explained
                     ? explained
-                    : new IllegalArgumentException("it has thrown " + cause, cause);
+                    : new IllegalArgumentException("it threw " + cause, cause);
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException("expected a public class with a public constructor: " + e, e);
         }

@@ -5,9 +5,9 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.crypto.Ed25519;
 import picocli.CommandLine.IVersionProvider;
 
-/** Which build this is, and on what it runs. */
+/** The version of this build, and its platform. */
 final class Version implements IVersionProvider {
-    /** As the jar's manifest has it. */
+    /** The version in the jar's manifest. */
     static String number() {
         return Optional.ofNullable(Version.class.getPackage().getImplementationVersion())
                 .orElse("unpackaged");
@@ -17,7 +17,7 @@ final class Version implements IVersionProvider {
         return Runtime.version().toString();
     }
 
-    /** Whose Ed25519 signs and verifies. */
+    /** The provider of Ed25519 signatures. */
     static String signatures() {
         return Ed25519.fastest().providerName();
     }

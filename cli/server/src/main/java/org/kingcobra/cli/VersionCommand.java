@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "version",
-        description = "Prints which build this is and on what it runs.",
+        description = "Prints the version of this build and its platform.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class VersionCommand implements Callable<Integer> {
@@ -24,7 +24,7 @@ public final class VersionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--json", description = "one JSON object")
+    @Option(names = "--json", description = "print one JSON object instead of text")
     private boolean json;
 
     @Override
@@ -51,7 +51,7 @@ public final class VersionCommand implements Callable<Integer> {
             json.writeEndArray();
             json.writeEndObject();
         } catch (IOException e) {
-            throw new AssertionError("a string writer does no input or output", e);
+            throw new AssertionError("a StringWriter cannot fail", e);
         }
         return text.toString();
     }

@@ -25,7 +25,7 @@ class VersionCommandTest {
     }
 
     @Test
-    void peopleReadALineEach() {
+    void theTextHasOneLineForEachField() {
         CommandRun run = CommandRun.of("version");
         assertEquals(ExitCode.OK, run.status());
         assertEquals(

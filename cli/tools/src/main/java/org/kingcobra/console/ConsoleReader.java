@@ -94,7 +94,7 @@ public final class ConsoleReader {
     }
 
     /**
-     * Reads the group, and waits for it. After a failure, the next call goes on without a loss.
+     * Reads the group, and waits for it. After a failure, the next call resumes without loss.
      *
      * @throws org.kingcobra.bft.ClientException if the group does not answer
      * @throws RefusedException if it refuses a query of a service that it has

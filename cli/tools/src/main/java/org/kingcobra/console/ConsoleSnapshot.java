@@ -21,12 +21,13 @@ import org.kingcobra.mac.Supply;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 
 /**
- * All that the console shows of a group. At least f+1 replicas have given each part, except for {@code status}. The parts
- * are separate reads, so in a busy group they may be some batches apart.
+ * All that the console shows of a group. At least f+1 replicas have given each part, except for {@code status}. The
+ * parts are separate reads, so in a busy group they may be some batches apart.
  *
- * @param names the operator's own names for keys, as in group.yaml. They go before the names that members choose
+ * @param names the operator's own names for keys, as in group.yaml. They take precedence over the names that members
+ *     choose
  * @param readAt by the reader's clock; empty if the group has not answered yet
- * @param status what each replica says about itself
+ * @param status each replica's own report
  * @param court empty if the group has no court
  * @param channels empty if the group has no fusion service
  * @param money empty if the group has no ledger

@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.console.ConsolePage.Section;
 
-/** The replicas. It keeps the group's agreed record apart from what each replica says about itself. */
+/** The replicas. It keeps the group's agreed record apart from each replica's own report. */
 final class ReplicaSection {
     private final Optional<FaultRecord> record;
     private final Optional<GroupStatus> status;
@@ -30,7 +30,7 @@ final class ReplicaSection {
 
     Section section() {
         SortedMap<Integer, ClientId> keys = new TreeMap<>();
-        seats().forEach(replicaId -> keys.put(replicaId.id(), replicaId.key()));
+        replicaStatuses().forEach(replicaId -> keys.put(replicaId.id(), replicaId.key()));
         entries().forEach(entry -> keys.put(entry.id(), entry.key()));
         return new Section(
                 "replicas",
@@ -85,8 +85,8 @@ final class ReplicaSection {
     /** How many more faults the group tolerates. A voter counts against f if it is convicted or not ready. */
     Html health() {
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
-        long absent = seats().filter(
-                        replicaId -> replicaId.votes() && !replicaId.isReady() && !convicted.contains(replicaId.id()))
+        long absent = replicaStatuses()
+                .filter(replicaId -> replicaId.votes() && !replicaId.isReady() && !convicted.contains(replicaId.id()))
                 .count();
         return size().map(size -> {
                     long left = size.f() - convicted.size() - absent;
@@ -112,7 +112,7 @@ final class ReplicaSection {
         Optional<FaultRecord.Entry> entry =
                 entries().filter(each -> each.key().equals(key)).findFirst();
         Optional<MemberStatus> replicaId =
-                seats().filter(each -> each.key().equals(key)).findFirst();
+                replicaStatuses().filter(each -> each.key().equals(key)).findFirst();
         boolean isConvicted = entry.filter(FaultRecord.Entry::isConvicted).isPresent();
         boolean isLeader = status.filter(reports -> reports.leader().equals(OptionalInt.of(id)))
                 .isPresent();
@@ -172,7 +172,7 @@ final class ReplicaSection {
         return record.stream().flatMap(each -> each.replicas().stream());
     }
 
-    private Stream<MemberStatus> seats() {
+    private Stream<MemberStatus> replicaStatuses() {
         return status.stream().flatMap(each -> each.replicas().stream());
     }
 }

@@ -26,7 +26,10 @@ final class SensorSection {
     private static final int CHANNELS_SHOWN = 4;
     private static final int SENSORS_SHOWN = 5;
 
-    /** Of one channel, worst first. Anybody can open channels with 1,024 sensors, so the page needs a bound. */
+    /**
+     * The number of sensors shown for one channel, worst first. Anybody can open channels with 1,024 sensors, so the
+     * page needs a bound.
+     */
     private static final int SENSORS_MAX = 64;
 
     private static final int WIDTH = 320;

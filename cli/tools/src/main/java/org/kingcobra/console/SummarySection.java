@@ -23,7 +23,7 @@ final class SummarySection {
     /** A card shows about this many keys before it folds the others away. */
     private static final int SHOWN = 6;
 
-    /** One key with what is held against it. The anchor leads to the verdict. */
+    /** One key with the accusations against it. The anchor leads to the verdict. */
     private record Charged(ClientId key, String offence, Html reason, String anchor) {}
 
     private final ConsoleSnapshot snapshot;

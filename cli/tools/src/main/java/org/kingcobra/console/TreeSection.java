@@ -47,7 +47,7 @@ final class TreeSection {
     }
 
     private Html picture() {
-        place(0);
+        layOut(0);
         return Html.of(
                 """
                 <svg viewBox='-2200 -2200 4400 4400' role='img' aria-label='The reporting tree, with its root in the centre'><path class='edges' d='{}'/>{}</svg>
@@ -58,9 +58,9 @@ final class TreeSection {
     }
 
     /** Each leaf gets an equal angle, and a parent stands in the middle of its leaves. */
-    private void place(int position) {
+    private void layOut(int position) {
         int first = leavesPlaced;
-        children(position).forEach(this::place);
+        children(position).forEach(this::layOut);
         leavesPlaced = Math.max(leavesPlaced, first + 1);
         angles[position] = (first + leavesPlaced - 1) / 2.0;
     }

@@ -48,7 +48,7 @@ public final class Cloud implements AutoCloseable {
 
     private static final long SUPPLY_CAP = 1_000_000_000;
 
-    /** No leader fails here, so a slow machine must not be taken for one that did. */
+    /** No leader fails here, so a slow machine must not be mistaken for one that did. */
     private static final int LEADER_TIMEOUT_MILLIS = 20_000;
 
     private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(5_000, 120_000);
@@ -132,9 +132,9 @@ public final class Cloud implements AutoCloseable {
     }
 
     /**
-     * Plays all rounds, and compares the group's record with the population. Call it once.
+     * Plays all rounds, and compares the group's record with the true offenders. Call it once.
      *
-     * @param progress hears the number of each round that has ended
+     * @param progress receives the number of each round that has ended
      */
     public CloudReport play(IntConsumer progress) {
         attack.ifPresent(act -> act.play(services(population)));

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * How a cloud has fared. Equal casts give equal reports.
+ * The result of a run. Equal populations give equal reports.
  *
  * @param engine the engine that ordered it, or {@link Cloud#NO_ENGINE}
  * @param setting the replicas and members, as a sentence

@@ -51,7 +51,7 @@ final class MarketAct {
     private final Population population;
     private final ParticipantKeys participants;
     private final ServiceHost host;
-    private final CourtPrograms courtroom;
+    private final CourtPrograms courtPrograms;
     private final List<String> honestBuyers;
     private final List<String> selling;
 
@@ -67,7 +67,7 @@ final class MarketAct {
         this.population = population;
         this.participants = participants;
         this.host = host;
-        courtroom = new CourtPrograms(population, participants);
+        courtPrograms = new CourtPrograms(population, participants);
         honestBuyers = population.with(Conduct.HONEST, population.buyers());
         selling = new ArrayList<>(population.sellers());
     }
@@ -102,7 +102,7 @@ final class MarketAct {
                 .filter(trade -> isPoor(trade.order) || population.conduct(trade.order.buyer) == Conduct.RIVAL)
                 .forEach(disputed::add);
         List<Long> cases = dispute(disputed);
-        courtroom.sit();
+        courtPrograms.sit();
         decisions.addAll(ParticipantKeys.allDone(
                 cases, number -> participants.client(ParticipantKeys.AUTHORITY).submit(new LookUpVerdict(number))));
         host.advanceTo(start.plus(TIME_FRAME).plus(DISPUTE_WINDOW).plusMinutes(2));
@@ -197,8 +197,10 @@ final class MarketAct {
     private List<Long> dispute(List<Trade> trades) {
         List<Long> cases = new ArrayList<>();
         for (Trade trade : trades) {
-            Answer<Long> opened =
-                    courtroom.litigant(trade.order.buyer).dispute(trade.request).join();
+            Answer<Long> opened = courtPrograms
+                    .litigant(trade.order.buyer)
+                    .dispute(trade.request)
+                    .join();
             if (opened.is(CourtStatus.NOT_DISPUTABLE)) {
                 refusedDisputes.add(trade.order.seller);
             } else {

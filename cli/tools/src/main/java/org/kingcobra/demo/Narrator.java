@@ -16,7 +16,10 @@ import org.kingcobra.court.Panel;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
 
-/** Tells of the first member of each conduct. The population gives the deed, and the group's record gives all that followed. */
+/**
+ * Narrates the case of the first member of each conduct. The population gives the offence, and the group's record gives
+ * the consequences.
+ */
 final class Narrator {
     private final Population population;
     private final ParticipantKeys participants;
@@ -54,8 +57,8 @@ final class Narrator {
                 .toList();
     }
 
-    private Optional<Chapter> first(Conduct conduct, Function<String, Chapter> telling) {
-        return population.with(conduct).stream().findFirst().map(telling);
+    private Optional<Chapter> first(Conduct conduct, Function<String, Chapter> narration) {
+        return population.with(conduct).stream().findFirst().map(narration);
     }
 
     private Chapter doubleSpend(String spender) {
@@ -108,7 +111,7 @@ final class Narrator {
                         sensor, population.victim(sensor)));
     }
 
-    /** The deed, and the verdict with its evidence. */
+    /** The offence, and the verdict with its evidence. */
     private Chapter convicted(String title, String member, String... deed) {
         List<String> lines = new ArrayList<>(List.of(deed));
         lines.add(against(member, convictions)

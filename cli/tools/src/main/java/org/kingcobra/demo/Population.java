@@ -202,10 +202,10 @@ public final class Population {
     /** The honest member that a corrupt one wrongs. Two deniers share one buyer. */
     String victim(String member) {
         Conduct conduct = conduct(member);
-        int place = with(conduct).indexOf(member);
+        int position = with(conduct).indexOf(member);
         List<String> victims =
                 with(Conduct.HONEST, conduct == Conduct.DENIER || conduct == Conduct.EQUIVOCATOR ? buyers : sellers);
-        return victims.get((conduct == Conduct.DENIER ? place / 2 : place) % victims.size());
+        return victims.get((conduct == Conduct.DENIER ? position / 2 : position) % victims.size());
     }
 
     /** A draw that depends only on the seed and the event, and so not on the order of events. */

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The comparison of the group's convictions with the population.
+ * The comparison of the group's convictions with the true offenders.
  *
  * @param offences those with an offender or a conviction
  * @param honestObservations how often a test has observed a member that does not commit the test's offence

@@ -13,22 +13,22 @@ import org.kingcobra.fusion.service.ChannelRules.Unit;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * The sensors of a cloud and what each of them truly measures, round by round. Nothing in here is a lie.
+ * The sensors of a cloud and their true values, round by round.
  *
- * @param sensors names
- * @param rounds what people call each round
+ * @param sensors the sensors' names
+ * @param rounds the label of each round
  * @param truth by sensor and round; empty where a sensor measured nothing
- * @param origin what kind of readings these are, for people
+ * @param origin describes the source of the readings
  */
 public record SensorField(
         Unit unit, List<String> sensors, List<String> rounds, List<List<Optional<Interval>>> truth, String origin) {
-    /** Rounds that are played: enough for a test over rounds to come to its end. */
+    /** The number of rounds played. It is enough for a sequential test to reach a decision. */
     public static final int ROUNDS = 6;
 
-    /** Of fewer sensors none may lie. */
+    /** With fewer sensors, no faulty one is tolerated. */
     public static final int SENSORS_MIN = 4;
 
-    /** The farthest from zero that a true reading may reach, so that there is room for lies. */
+    /** The largest magnitude of a true reading. It leaves a margin for false readings. */
     public static final long REACH_MAX = Interval.LIMIT / 8;
 
     private static final String ROLE = "sensor-";
@@ -92,7 +92,7 @@ public record SensorField(
         return truth.stream().flatMap(List::stream).flatMap(Optional::stream);
     }
 
-    /** Sensors that measured something in every round, and so could lie in any. */
+    /** The sensors that have a reading in every round, and so can act as the faulty one. */
     public List<String> constant() {
         return IntStream.range(0, sensors.size())
                 .filter(sensor -> truth.get(sensor).stream().allMatch(Optional::isPresent))
@@ -100,7 +100,7 @@ public record SensorField(
                 .toList();
     }
 
-    /** How many sensors may be faulty: fewer than a third, so that honest widths bound the result (FUSION 4). */
+    /** How many sensors may be faulty: fewer than a third, so that honest widths bound the result (docs/FUSION.md). */
     int tau() {
         return (sensors.size() - 1) / 3;
     }
@@ -110,7 +110,9 @@ public record SensorField(
         return highest() - lowest() + 1;
     }
 
-    /** What a sensor of the channel may sign at all: everything true, and lies that are off by {@link #bias()}. */
+    /**
+     * The range that a sensor of the channel may sign: all true values, and false ones that are off by {@link #bias()}.
+     */
     ReadingLimits limits() {
         long widest = readings(truth).mapToLong(Interval::width).max().orElse(0);
         return new ReadingLimits(lowest() - bias(), highest() + bias(), 0, widest);

@@ -28,7 +28,7 @@ public record CurveChart(int width, String title, String subtitle, String xCapti
 
     /** Maps the values from low to high onto the pixels from start to end. */
     private record Axis(double low, double high, double start, double end) {
-        static Axis around(List<Curve> curves, ToDoubleFunction<Point> value, double start, double end) {
+        static Axis spanning(List<Curve> curves, ToDoubleFunction<Point> value, double start, double end) {
             DoubleSummaryStatistics all = curves.stream()
                     .flatMap(curve -> curve.points().stream())
                     .mapToDouble(value)
@@ -57,8 +57,8 @@ public record CurveChart(int width, String title, String subtitle, String xCapti
         Svg svg = new Svg(width, HEIGHT, title, subtitle);
         int longest =
                 curves.stream().mapToInt(curve -> curve.name().length()).max().orElseThrow();
-        Axis x = Axis.around(curves, Point::x, LEFT, width - LEGEND_WIDTH - 44 - CHARACTER_WIDTH * longest);
-        Axis y = Axis.around(curves, Point::y, BOTTOM, TOP);
+        Axis x = Axis.spanning(curves, Point::x, LEFT, width - LEGEND_WIDTH - 44 - CHARACTER_WIDTH * longest);
+        Axis y = Axis.spanning(curves, Point::y, BOTTOM, TOP);
         for (double tick : y.ticks()) {
             svg.add("<path class='grid' d='M%s,%sH%s'/>", x.start, y.at(tick), x.end);
             svg.label(LEFT - 10, y.at(tick) + 4, "end", "dim", Svg.compact(tick, 3));

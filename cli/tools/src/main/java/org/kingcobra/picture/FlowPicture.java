@@ -220,7 +220,7 @@ public final class FlowPicture {
                         Svg.compact((double) entry.getKey().amount(), 3)));
     }
 
-    /** Returns the place for its label. */
+    /** Returns the position of its label. */
     private Point drawArrow(Edge<Integer> edge, double width) {
         Point from = center(edge.payer());
         Point to = center(edge.payee());

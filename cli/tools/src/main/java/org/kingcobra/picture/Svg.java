@@ -61,7 +61,7 @@ final class Svg {
                         .toArray());
     }
 
-    /** Also replaces what XML forbids, and marks that turn the direction of text. */
+    /** Also replaces the characters that XML forbids, and bidirectional marks. */
     private static String escape(String raw) {
         return HtmlEscapers.htmlEscaper().escape(UNPRINTABLE.matcher(raw).replaceAll("\uFFFD"));
     }
@@ -80,7 +80,7 @@ final class Svg {
                 : new String(points, 0, half) + "…" + new String(points, points.length - half + 1, half - 1);
     }
 
-    /** So many significant digits, with k, M, G, T, P or E from 10,000 on. */
+    /** Formats a value with the given number of significant digits, and with k, M, G, T, P or E from 10,000 on. */
     static String compact(double value, int digits) {
         BigDecimal rounded = new BigDecimal(value, new MathContext(digits)).stripTrailingZeros();
         int exponent = rounded.precision() - rounded.scale() - 1;

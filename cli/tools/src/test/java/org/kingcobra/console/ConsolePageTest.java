@@ -187,7 +187,7 @@ class ConsolePageTest {
 
     @Test
     void oneReplicaCannotMakeUpTheHeadOrTheLeader() {
-        List<MemberStatus> seats = IntStream.range(0, 4)
+        List<MemberStatus> statuses = IntStream.range(0, 4)
                 .mapToObj(id -> new MemberStatus(
                         id,
                         ConsoleTown.key("replica " + id),
@@ -209,7 +209,7 @@ class ConsolePageTest {
                         ""))
                 .toList();
         String page = ConsolePage.html(
-                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(new GroupStatus(seats)), List.of());
+                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(new GroupStatus(statuses)), List.of());
         String agreed = between(page, "replicas", "replica-0");
         assertHas(agreed, "follows replica 2", "at batch 7 is confirmed by 3 voters");
         assertLacks(agreed, "999");

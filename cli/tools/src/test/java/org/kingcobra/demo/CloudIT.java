@@ -38,7 +38,7 @@ class CloudIT {
     }
 
     @Test
-    void tenSeedsGiveTenCasts() {
+    void tenSeedsGiveTenPopulations() {
         assertEquals(
                 10,
                 LongStream.rangeClosed(1, 10)

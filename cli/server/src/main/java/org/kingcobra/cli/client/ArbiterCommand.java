@@ -53,23 +53,23 @@ public final class ArbiterCommand implements Callable<Integer> {
     @Option(
             names = "--judge-timeout",
             paramLabel = "SECONDS",
-            description = "ends a program that takes longer for one matter; default: 60")
+            description = "the time limit of the judge's program for one matter (default: 60)")
     private int judgeTimeoutSeconds = 60;
 
     @Option(
             names = "--class-path",
             paramLabel = "PATH",
             split = "${sys:path.separator}",
-            description = "the jars and folders of that class")
+            description = "the jars and folders of the judge's class")
     private List<String> classPath = new ArrayList<>();
 
     @Override
     public Integer call() throws UsageException, IOException {
         if (connection.signer == null) {
-            throw new UsageException("expected --as NAME: the arbiter's key, such as arbiter-1");
+            throw new UsageException("the arbiter has no key: add --as NAME, such as --as arbiter-1");
         }
         if (judgeTimeoutSeconds < 1) {
-            throw new UsageException("expected a --judge-timeout of at least 1 second, got " + judgeTimeoutSeconds);
+            throw new UsageException("invalid --judge-timeout: expected at least 1 second, got " + judgeTimeoutSeconds);
         }
         return run(Splitter.on(',').splitToList(connection.signer));
     }
@@ -115,8 +115,9 @@ public final class ArbiterCommand implements Callable<Integer> {
                     .newInstance();
         } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
             throw new UsageException(SafeText.line(
-                    "expected as --judge an executable file such as ./judge.sh, or a public class on --class-path "
-                            + "that implements Judge, with a public constructor (" + Throwables.getRootCause(e) + ")"));
+                    "cannot load the --judge: expected an executable file such as ./judge.sh, or a public "
+                            + "class on --class-path that implements Judge, with a public constructor ("
+                            + Throwables.getRootCause(e) + ")"));
         }
     }
 

@@ -78,7 +78,7 @@ final class BrokerBridge implements AutoCloseable {
     static Connector amqp(String url, @Nullable String user, @Nullable String password) {
         checkArgument(
                 url.matches("(amqps?|amqpwss?)://.+|failover:.+"),
-                "expected a broker at amqp://HOST:PORT or amqps://HOST:PORT");
+                "invalid --broker: expected a broker at amqp://HOST:PORT or amqps://HOST:PORT");
         JmsConnectionFactory factory = new JmsConnectionFactory(user, password, url);
         JmsDefaultPrefetchPolicy prefetch = new JmsDefaultPrefetchPolicy();
         prefetch.setAll(1);
@@ -86,7 +86,7 @@ final class BrokerBridge implements AutoCloseable {
         return factory::createConnection;
     }
 
-    @SuppressWarnings("IllegalCatch") // a thread's boundary: the broker keeps the request, and the operator is told
+    @SuppressWarnings("IllegalCatch") // a thread's boundary: the broker keeps the request, and the failure is logged
     private void consumeUntilClosed() {
         int pauseMillis = 0;
         while (isOpenAfter(pauseMillis)) {
@@ -110,7 +110,7 @@ final class BrokerBridge implements AutoCloseable {
                     return;
                 }
                 pauseMillis = Math.min(PAUSE_MILLIS_MAX, Math.max(POLL_MILLIS, 2 * pauseMillis));
-                log.accept("the bridge tries to connect in " + pauseMillis + " ms after " + e);
+                log.accept("the bridge reconnects in " + pauseMillis + " ms after " + e);
             }
         }
     }

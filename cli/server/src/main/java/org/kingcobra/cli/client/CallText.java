@@ -141,7 +141,7 @@ final class CallText {
                                 + step.facts().sequence() + ".");
                     }
                     if (!trail.isComplete()) {
-                        lines.add("The trail goes on at hop " + trail.nextHop() + ", which this file does not hold.");
+                        lines.add("The trail continues at hop " + trail.nextHop() + ", which this file does not hold.");
                     }
                 });
         return lines;

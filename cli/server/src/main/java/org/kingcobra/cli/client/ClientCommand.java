@@ -69,10 +69,10 @@ public final class ClientCommand implements Callable<Integer> {
     @Option(
             names = "--receipt",
             paramLabel = "FILE",
-            description = "also saves a receipt of the answer, which anybody can check with 'kingcobra verify'")
+            description = "also save a receipt of the answer, which anybody can check with 'kingcobra verify'")
     private @Nullable Path receipt;
 
-    @Option(names = "--count", paramLabel = "N", description = "watch ends after N events; default: never")
+    @Option(names = "--count", paramLabel = "N", description = "end watch after N events (default: never)")
     private long count = Long.MAX_VALUE;
 
     @Parameters(arity = "1..*", paramLabel = "WORD", description = "a command and its arguments")
@@ -84,8 +84,7 @@ public final class ClientCommand implements Callable<Integer> {
                 && (words.get(0).equals(Verb.DESCRIBE.word())
                         || Arrays.stream(Verb.values())
                                 .noneMatch(verb -> verb.word().equals(words.get(0))))) {
-            throw new UsageException(
-                    "expected a single command or query with --receipt, got " + SafeText.of(words.get(0)));
+            throw new UsageException("--receipt needs a single command or query, got " + SafeText.of(words.get(0)));
         }
         if (words.get(0).equals("key")) {
             return key();
@@ -95,7 +94,7 @@ public final class ClientCommand implements Callable<Integer> {
         }
         if (words.get(0).equals("await") || words.get(0).equals("sell")) {
             if (connection.signer == null) {
-                throw new UsageException("expected --as NAME: whose key signs " + words.get(0) + "?");
+                throw new UsageException("no key is given that signs " + words.get(0) + ": add --as NAME");
             }
             return connection.connected(Set.of(), this::awaitOrSell);
         }
@@ -115,7 +114,7 @@ public final class ClientCommand implements Callable<Integer> {
                 EnumSet.of(verb), client -> print(verb, client.execute(line, Optional.ofNullable(id), 0)));
     }
 
-    /** The answer comes first, because it stands also if its receipt cannot be saved. */
+    /** The answer is printed first, because it is valid even if its receipt cannot be saved. */
     private int printAndSave(Verb verb, TextClient.Recorded recorded, Path file) throws UsageException {
         int status = print(verb, recorded.reply());
         Optional<Receipt<ByteString>> gathered = recorded.receipts().last();
@@ -138,8 +137,9 @@ public final class ClientCommand implements Callable<Integer> {
     private int watchOrPrintSchema(TextClient client) throws UsageException {
         try {
             if (words.get(0).equals("watch")) {
-                checkArgument(words.size() == 2 || words.size() == 3, "expected watch EVENT [SUBJECT]");
-                checkArgument(count >= 1, "expected a --count of at least 1");
+                checkArgument(
+                        words.size() == 2 || words.size() == 3, "wrong arguments: expected watch EVENT [SUBJECT]");
+                checkArgument(count >= 1, "invalid --count: expected at least 1");
                 watch(client.typed(), words.get(1), words.size() == 3 ? words.get(2) : "");
             } else {
                 spec.commandLine().getOut().print(client.typed().protoFile());
@@ -158,7 +158,7 @@ public final class ClientCommand implements Callable<Integer> {
             if (words.get(0).equals("sell")) {
                 return sell(client.client(), arguments);
             }
-            checkArgument(arguments.size() == 1, "expected await CASE");
+            checkArgument(arguments.size() == 1, "wrong arguments: expected await CASE");
             long number = CourtVerbs.caseNumber(arguments);
             client.court()
                     .openCase(number)
@@ -177,9 +177,9 @@ public final class ClientCommand implements Callable<Integer> {
 
     /** Answers each order with a program's output, and contests each dispute. */
     private int sell(Client client, List<String> arguments) {
-        checkArgument(arguments.size() > 3, "expected sell TYPE PRICE SECONDS PROGRAM...");
+        checkArgument(arguments.size() > 3, "wrong arguments: expected sell TYPE PRICE SECONDS PROGRAM...");
         checkArgument(
-                ExternalProgram.exists(arguments.get(3)), "expected an executable file, got %s", arguments.get(3));
+                ExternalProgram.exists(arguments.get(3)), "cannot run %s: name an executable file", arguments.get(3));
         TypeId type = Interpreter.type(arguments);
         long price = Interpreter.number("a price", arguments.get(1), 0);
         Duration timeFrame = Duration.ofSeconds(Interpreter.number("a time frame in seconds", arguments.get(2), 1));
@@ -227,13 +227,13 @@ public final class ClientCommand implements Callable<Integer> {
         }
     }
 
-    /** Finds what it can before the connection is made. */
+    /** Detects usage errors before the connection is made. */
     private Verb checked(String line) throws UsageException {
         try {
             Verb verb = Verb.of(line);
             boolean needsKey = (verb.arguments(line).isEmpty() && verb == Verb.BALANCE) || !verb.isQuery();
             checkArgument(
-                    !needsKey || connection.signer != null, "expected --as NAME: whose key signs %s?", verb.word());
+                    !needsKey || connection.signer != null, "%s needs a key that signs it: add --as NAME", verb.word());
             return verb;
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
@@ -272,7 +272,8 @@ public final class ClientCommand implements Callable<Integer> {
     /** Prints a public key. For a new name, it writes a key file first and adds the name to the configuration. */
     private int key() throws UsageException, IOException {
         if (words.size() != 2 || !AddressBook.isName(words.get(1))) {
-            throw new UsageException("expected key NAME, a name of at most 63 letters, digits and hyphens");
+            throw new UsageException(
+                    "wrong arguments: expected key NAME, a name of at most 63 letters, digits and hyphens");
         }
         String name = words.get(1);
         Closeable lock =
@@ -306,7 +307,7 @@ public final class ClientCommand implements Callable<Integer> {
                             + "take your turns in a case, appeal, and print its verdict",
                     Strings.padEnd("  watch EVENT [SUBJECT]", 35, ' ') + "print a typed service's events as JSON",
                     Strings.padEnd("  schema", 35, ' ') + "print the typed services' .proto file",
-                    Strings.padEnd("  key NAME", 35, ' ') + "print a public key; make it if it is new");
+                    Strings.padEnd("  key NAME", 35, ' ') + "print a public key; create the key if it is new");
             command.usageMessage()
                     .footer(Stream.concat(Arrays.stream(Verb.values()).map(Verb::help), key)
                             .toArray(String[]::new));

@@ -23,7 +23,7 @@ import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Option;
 
-/** Which group is asked, and whose key signs. */
+/** The options that name the group and the signing key. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class ConnectionOptions {
     private static final Duration LOCK_POLL = Duration.ofMillis(50);
@@ -32,20 +32,20 @@ final class ConnectionOptions {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
-            description = "default: KINGCOBRA_CONFIG, or group/group.yaml")
+            description = "the group's file (default: KINGCOBRA_CONFIG, or group/group.yaml)")
     Path file;
 
     @Option(
             names = "--keys",
             paramLabel = "DIR",
-            description = "the folder of the key files; default: that of --config")
+            description = "the folder of the key files (default: that of --config)")
     private @Nullable Path keys;
 
-    @Option(names = "--as", paramLabel = "NAME", description = "the key NAME.p12 signs; queries need none")
+    @Option(names = "--as", paramLabel = "NAME", description = "sign with the key NAME.p12; queries need no key")
     @Nullable
     String signer;
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for the group; default: 60")
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for the group (default: 60)")
     private int timeoutSeconds = 60;
 
     /** Work that needs a connection; returns an exit status. */
@@ -72,11 +72,11 @@ final class ConnectionOptions {
                 work);
     }
 
-    /** Waits for the group for as long as the listener returns, which hears of each timeout. */
+    /** Waits for the group. The listener is called after each timeout, and ends the wait by throwing. */
     int connected(Set<Verb> allowed, Consumer<NotSentException> onTimeout, Work work)
             throws UsageException, IOException {
         if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
-            throw new UsageException("expected a --timeout of 1 to 86400 seconds, got " + timeoutSeconds);
+            throw new UsageException("invalid --timeout: expected 1 to 86400 seconds, got " + timeoutSeconds);
         }
         GroupConfig config = config();
         Identity identity = signer == null ? Identities.generate() : identity(config, signer);

@@ -58,7 +58,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
             case ENROL -> new Plan(new Enrol(names.key(words.get(0))), "enrolled=" + words.get(0));
             case DISMISS -> new Plan(new Dismiss(names.key(words.get(0))), "dismissed=" + words.get(0));
             case LIFT -> new Plan(new Lift(names.key(words.get(0)), words.get(1)), "lifted=" + words.get(0));
-            default -> throw new AssertionError(verb + " is no command of the court");
+            default -> throw new AssertionError(verb + " is not a command of the court");
         };
     }
 
@@ -95,7 +95,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                                             court.decisions(LISTED_VERDICTS).stream())
                                     .map(this::row)
                             : Stream.of(row(client.call(new LookUpVerdict(caseNumber(words)))));
-                default -> throw new AssertionError(verb + " is no query of the court");
+                default -> throw new AssertionError(verb + " is not a query of the court");
             };
             return rows.collect(Collectors.joining("\n"));
         } catch (RefusedException e) {

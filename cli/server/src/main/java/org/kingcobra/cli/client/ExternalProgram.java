@@ -62,8 +62,8 @@ record ExternalProgram(List<String> command, Duration timeout) {
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start());
                 if (Files.size(out) > outputBytesMax) {
-                    throw new IOException("expected at most " + outputBytesMax + " bytes from " + command.get(0)
-                            + ", got " + Files.size(out));
+                    throw new IOException("the output is too long: expected at most " + outputBytesMax + " bytes from "
+                            + command.get(0) + ", got " + Files.size(out));
                 }
                 return ByteString.copyFrom(Files.readAllBytes(out));
             } finally {
@@ -80,9 +80,9 @@ record ExternalProgram(List<String> command, Duration timeout) {
         RUNNING.add(process);
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(command.get(0) + " has not ended within " + timeout.toSeconds() + " s");
+                throw new IOException(command.get(0) + " did not exit within " + timeout.toSeconds() + " s");
             } else if (process.exitValue() != 0) {
-                throw new IOException(command.get(0) + " has ended with status " + process.exitValue());
+                throw new IOException(command.get(0) + " exited with status " + process.exitValue());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

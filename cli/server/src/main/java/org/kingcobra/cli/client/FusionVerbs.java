@@ -66,7 +66,7 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
                 round(words),
                 units(words.get(2), scale, RoundingMode.FLOOR),
                 units(words.get(3), scale, RoundingMode.CEILING));
-        checkArgument(reading.lo() <= reading.hi(), "expected the lower end first");
+        checkArgument(reading.lo() <= reading.hi(), "the interval is reversed: give the lower end first");
         return new Plan(
                 NamedRequest.TAG,
                 NamedRequest.payloadOf(new SubmitReadings(config, List.of(reading))),
@@ -114,9 +114,7 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
                 text.matches("-?\\d{1,18}(\\.\\d{1,18})?"), "expected a decimal number, got %s", SafeText.of(text));
         BigInteger units = new BigDecimal(text).setScale(scale, outwards).unscaledValue();
         checkArgument(
-                units.abs().compareTo(BigInteger.valueOf(Interval.LIMIT)) <= 0,
-                "expected a smaller reading than %s",
-                text);
+                units.abs().compareTo(BigInteger.valueOf(Interval.LIMIT)) <= 0, "the reading %s is too large", text);
         return units.longValueExact();
     }
 

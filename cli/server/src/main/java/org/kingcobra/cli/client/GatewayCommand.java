@@ -43,7 +43,10 @@ public final class GatewayCommand implements Callable<Integer> {
     @Mixin
     private ConnectionOptions connection;
 
-    @Option(names = "--listen", paramLabel = "HOST:PORT", description = "default without --broker: 127.0.0.1:7600")
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            description = "the TCP address to listen on (default without --broker: 127.0.0.1:7600)")
     private @Nullable String listen;
 
     @Option(names = "--insecure-remote", description = "accept a --listen beyond loopback, without TLS or login")
@@ -53,7 +56,8 @@ public final class GatewayCommand implements Callable<Integer> {
             names = "--allow",
             split = ",",
             paramLabel = "COMMAND",
-            description = "default: all but call with --as, otherwise the queries")
+            description =
+                    "the commands that senders may use (default: with --as all except call, otherwise only queries)")
     private List<String> allow = new ArrayList<>();
 
     @Option(
@@ -63,10 +67,13 @@ public final class GatewayCommand implements Callable<Integer> {
                     "amqp://HOST:PORT or amqps://HOST:PORT; the login is in KINGCOBRA_BROKER_USER and KINGCOBRA_BROKER_PASSWORD")
     private @Nullable String broker;
 
-    @Option(names = "--queue", paramLabel = "NAME", description = "default: kingcobraq")
+    @Option(names = "--queue", paramLabel = "NAME", description = "the broker's queue (default: kingcobraq)")
     private String queue = "kingcobraq";
 
-    @Option(names = "--consumers", paramLabel = "N", description = "default: 1, which keeps the order of the queue")
+    @Option(
+            names = "--consumers",
+            paramLabel = "N",
+            description = "the number of consumers of the queue (default: 1, which keeps its order)")
     private int consumers = 1;
 
     @Override
@@ -109,7 +116,7 @@ public final class GatewayCommand implements Callable<Integer> {
         log("the gateway waits for the group: " + reason.getMessage());
     }
 
-    /** A broker that is not up yet is waited for. A wrong login ends the command. */
+    /** The gateway waits for a broker that is not up yet. A wrong login ends the command. */
     private void awaitBroker(BrokerBridge bridge, TextClient client) throws UsageException {
         try {
             CompletableFuture.anyOf(bridge.started(), client.ended()).join();
@@ -135,7 +142,7 @@ public final class GatewayCommand implements Callable<Integer> {
         possible.removeIf(verb -> connection.signer == null && !verb.isQuery());
         possible.removeAll(EnumSet.of(Verb.PERMIT_IDS, Verb.REVOKE_IDS, Verb.ENROL, Verb.DISMISS, Verb.LIFT));
         List<Verb> named = allow.stream().map(Verb::of).toList();
-        checkArgument(possible.containsAll(named), "expected --allow to name some of %s", Verb.words(possible));
+        checkArgument(possible.containsAll(named), "invalid --allow: name some of %s", Verb.words(possible));
         possible.remove(Verb.CALL); // It reaches every typed service, so an operator must name it.
         return named.isEmpty() ? possible : EnumSet.copyOf(named);
     }
@@ -143,7 +150,7 @@ public final class GatewayCommand implements Callable<Integer> {
     private InetSocketAddress address(String text) {
         Address parsed = Address.parse(text);
         InetSocketAddress address = new InetSocketAddress(parsed.host(), parsed.port());
-        checkArgument(!address.isUnresolved(), "expected a known host, got %s", parsed.host());
+        checkArgument(!address.isUnresolved(), "unknown host %s: check --listen", parsed.host());
         checkArgument(
                 remote || address.getAddress().isLoopbackAddress(),
                 "anybody who reaches %s could use the gateway's key: listen on 127.0.0.1, or add --insecure-remote",

@@ -83,10 +83,10 @@ final class Interpreter {
     }
 
     /**
-     * What is left to do.
+     * The command that remains to be sent.
      *
-     * @param payload empty if nothing is
-     * @param text the answer if all goes well, before the {@link #result}
+     * @param payload empty if the verb needs no command
+     * @param text the answer on success, before the {@link #result}
      */
     record Plan(int service, ByteString payload, String text) {
         Plan(Command<?> command, String text) {
@@ -148,12 +148,12 @@ final class Interpreter {
         return typed;
     }
 
-    /** The answer for a reply that is done. */
+    /** The answer for a successful reply. */
     String answer(Verb verb, String planned, Reply reply) {
         return verb == Verb.CALL ? typed.answer(planned, reply.result()) : planned + result(verb, reply);
     }
 
-    /** What a reply that is done adds to the text of its plan. */
+    /** The text that a successful reply adds to the text of its plan. */
     private static String result(Verb verb, Reply reply) {
         return switch (verb) {
             case MINT -> " coins=" + minted(reply);

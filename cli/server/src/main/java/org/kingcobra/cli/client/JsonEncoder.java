@@ -78,7 +78,7 @@ final class JsonEncoder {
      * Encodes a message.
      *
      * @param path names the value in errors
-     * @throws IllegalArgumentException if the JSON does not fit; the message names the field and says what would
+     * @throws IllegalArgumentException if the JSON does not fit; the message names the field and the expected form
      */
     ByteString encode(int type, String path, String json) {
         try (JsonParser parser = JSON.createParser(json)) {

@@ -32,7 +32,7 @@ final class LineServer implements AutoCloseable {
     private static final int DRAIN_MILLIS = 1_000;
     private static final int POLL_MILLIS = 100;
 
-    /** How long a closing server goes on with the lines that have arrived. */
+    /** How long a closing server keeps executing the lines that have arrived. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
 
     private final TextClient client;
@@ -125,7 +125,7 @@ final class LineServer implements AutoCloseable {
             answerLines();
             if (repliesLost > 0) {
                 log.accept(
-                        sender + " did not take its last " + repliesLost + " replies. The last one was: " + lastReply);
+                        sender + " did not read its last " + repliesLost + " replies. The last one was: " + lastReply);
             } else {
                 drain();
             }
@@ -137,7 +137,7 @@ final class LineServer implements AutoCloseable {
                 ByteString.Output line = ByteString.newOutput();
                 if (!readLine(line)) {
                     if (line.size() > 0) { // "mint 100 bob 10" that was cut short is another command
-                        log.accept(sender + " sent a line without its end, which is not executed");
+                        log.accept(sender + " sent an unterminated line, which is not executed");
                         send(ReplyLine.error("a newline within " + TextClient.LINE_BYTES_MAX + " bytes"));
                     }
                     return;

@@ -19,7 +19,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.SafeText;
 
-/** Says in plain words, and as JSON, what a verified file proves and what it does not. */
+/** Explains in plain words, or as JSON, the claims that a verified file proves, and their limits. */
 final class ProofReport {
     private static final JsonFactory JSON =
             JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
@@ -92,7 +92,7 @@ final class ProofReport {
         int f = call.signers().configuration().size().f();
         proves.add(signed(call.signers()) + " this. That is a quorum.");
         limits.add("It says nothing about later batches, and nothing about the time of day.");
-        limits.add("It shows what the group answered, not that the service's rules or the client's words are right.");
+        limits.add("It shows what the group answered, not that the service's rules or the client's claims are right.");
         limits.add("If more than f = " + f + " replicas were faulty, the group may have given a contrary answer too.");
         if (text.typed(ExecuteOnce.class).isPresent()) {
             limits.add("Under a request id the outcome may be that of an earlier attempt, with another payload.");
@@ -138,18 +138,18 @@ final class ProofReport {
 
     private static String signed(Proven.Signers signers) {
         return "Of the " + signers.configuration().size().n() + " voters of configuration "
-                + signers.configuration().number() + ", replicas " + seats(signers, signers.keys()) + " signed";
+                + signers.configuration().number() + ", replicas " + replicaIds(signers, signers.keys()) + " signed";
     }
 
     private void explainKeys(Proven.Signers signers) {
         limits.add(
                 signers.retired().isEmpty()
                         ? "Keys that the group retired after your group.yaml was written still count here."
-                        : "WARNING: the keys of replicas " + seats(signers, signers.retired())
+                        : "WARNING: the keys of replicas " + replicaIds(signers, signers.retired())
                                 + " have been retired. If they have leaked since, their signatures show nothing.");
     }
 
-    private static String seats(Proven.Signers signers, List<ClientId> keys) {
+    private static String replicaIds(Proven.Signers signers, List<ClientId> keys) {
         return keys.stream()
                 .map(signers.configuration()::replicaIdOf)
                 .sorted()

@@ -206,10 +206,10 @@ final class TextClient {
     private static Optional<TextReply> aboutTheId(Reply reply) {
         if (reply.is(IdempotencyStatus.ID_TOO_OLD)) {
             return Optional.of(
-                    new TextReply(Kind.FORGOTTEN, "ids of this age are forgotten: check whether it took effect"));
+                    new TextReply(Kind.FORGOTTEN, "this id has expired: check whether the command took effect"));
         }
         if (reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
-            return Optional.of(new TextReply(Kind.INVALID, "this id belongs to another command: take a new id"));
+            return Optional.of(new TextReply(Kind.INVALID, "this id belongs to another command: use a new id"));
         }
         if (reply.is(IdempotencyStatus.IDS_NOT_PERMITTED)) {
             return Optional.of(

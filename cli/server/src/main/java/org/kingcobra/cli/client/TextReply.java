@@ -5,7 +5,7 @@ import java.util.HexFormat;
 
 /** The answer to a command in text. Its rows are separated by newlines. */
 record TextReply(Kind kind, String text) {
-    /** What the caller may conclude. */
+    /** The outcome of the command, as far as the caller can know it. */
     enum Kind {
         /** It took effect, or the query was answered. */
         OK,
@@ -26,7 +26,7 @@ record TextReply(Kind kind, String text) {
         return new TextReply(Kind.valueOf(text.substring(0, space)), text.substring(space + 1));
     }
 
-    /** A JSON string in ASCII, so that a stranger's text can neither end a line nor act on a terminal. */
+    /** A JSON string in ASCII, so that untrusted text can neither end a line nor act on a terminal. */
     static String quoted(ByteString text) {
         StringBuilder quoted = new StringBuilder("\"");
         text.toStringUtf8().chars().forEach(character -> {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "verify",
-        description = "Checks a receipt or a proof against a replica offline, and says what it proves.",
+        description = "Checks a receipt or a proof against a replica offline, and explains its meaning.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -43,10 +43,10 @@ public final class VerifyCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
-            description = "the group.yaml that you trust; default: KINGCOBRA_CONFIG, or group/group.yaml")
+            description = "the group.yaml that you trust (default: KINGCOBRA_CONFIG, or group/group.yaml)")
     private Path configFile;
 
-    @Option(names = "--json", description = "one JSON object")
+    @Option(names = "--json", description = "print one JSON object instead of text")
     private boolean json;
 
     @Mixin
@@ -95,7 +95,7 @@ public final class VerifyCommand implements Callable<Integer> {
             checked = ProofFile.verify(
                     ByteString.readFrom(ByteStreams.limit(in, ProofFile.BYTES_MAX + 1L)), config.chain());
         } catch (IOException e) {
-            throw new UsageException("expected a file that can be read, got " + SafeText.of(file.toString()));
+            throw new UsageException("cannot read " + SafeText.of(file.toString()));
         }
         if (checked.toOptional().orElse(null) instanceof Proven.Answered call
                 && config.history().filter(only -> !only.equals(call.history())).isPresent()) {

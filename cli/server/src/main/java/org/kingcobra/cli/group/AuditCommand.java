@@ -27,12 +27,13 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "audit",
-        description = "Compares the folders of replicas, finds a fork of their history, and names the faulty replicas.",
+        description =
+                "Compares replicas' folders, detects a fork of their history, and identifies the faulty replicas.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
-            "It only reads the folders, so the replicas may be running. Give it as many as you can get.",
+            "The folders are only read, so the replicas may be running. Name as many folders as you can.",
             "",
             "Exit status: 0, 1 after a fork or a faulty replica, 2 for wrong usage or nothing to compare."
         })
@@ -50,16 +51,16 @@ public final class AuditCommand implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "the group.yaml whose keys count (default: the group that all folders name)")
+            description = "the group.yaml with the trusted keys (default: the group to which all folders belong)")
     private Optional<Path> configFile = Optional.empty();
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "gets a proof against each faulty replica, for 'kingcobra verify'")
+            description = "write a proof against each faulty replica to this folder, for 'kingcobra verify'")
     private Optional<Path> proofFolder = Optional.empty();
 
-    @Option(names = "--json", description = "one JSON object instead of text")
+    @Option(names = "--json", description = "print one JSON object instead of text")
     private boolean json;
 
     @Override

@@ -80,8 +80,8 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
         if (audit.faulty().isEmpty()) {
             lines.add("No replica is proven faulty.");
         } else {
-            lines.add(
-                    "A replica signs such votes if its code or key is in other hands, or if it was started from an old copy of its folder.");
+            lines.add("A replica signs such votes if its code or key is compromised, or if it was started from "
+                    + "an old copy of its folder.");
             lines.add(
                     proofs.isEmpty()
                             ? "Add --out DIR to get proofs that anybody can check."
@@ -91,8 +91,8 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
             lines.add("More replicas are faulty than these folders prove. Add the folders of the other replicas.");
         }
         if (!audit.forks().isEmpty()) {
-            lines.add(
-                    "Clients may have got answers from each branch. Stop the group, choose a branch, and run 'kingcobra recover' on one of its folders.");
+            lines.add("Clients may have received answers from each branch. Stop the group, choose a branch, and "
+                    + "run 'kingcobra recover' on one of its folders.");
         }
         return lines;
     }

@@ -37,25 +37,30 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin
     private GroupFileOptions group;
 
-    @Option(names = "--out", required = true, paramLabel = "FILE", description = "the backup; no file is replaced")
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "FILE",
+            description = "the backup file, which must not exist yet")
     private Path file;
 
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "NAME.p12 is a key of the authority or of a replica (default: authority)")
+            description = "sign with NAME.p12, a key of the authority or of a replica (default: authority)")
     private String key = GroupConfig.AUTHORITY;
 
     @Option(
             names = "--rate-mb",
             paramLabel = "N",
-            description = "MiB that it reads in a second; less costs clients less (default: ${DEFAULT-VALUE})")
+            description =
+                    "the read rate in MiB a second; a lower rate disturbs clients less (default: ${DEFAULT-VALUE})")
     private int rateMegabytes = (int) (Backups.Pace.DEFAULT.bytesPerSecond() >> 20);
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "how long it goes on trying while the group does not answer (default: ${DEFAULT-VALUE})")
+            description = "how long to retry while the group does not answer (default: ${DEFAULT-VALUE})")
     private long timeoutSeconds = Backups.Pace.DEFAULT.timeout().toSeconds();
 
     @Override

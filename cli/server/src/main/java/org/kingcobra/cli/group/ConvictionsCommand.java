@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "faults",
-        description = "Lists the replicas that the group has convicted: who, what, when, and the evidence.",
+        description = "Lists the replicas that the group has convicted, with offence, time and evidence.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -50,7 +50,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
     @Mixin
     private ReaderOptions reader;
 
-    @Option(names = "--json", description = "prints one JSON object, with the evidence in Base64")
+    @Option(names = "--json", description = "print one JSON object, with the evidence in Base64")
     private boolean isJson;
 
     @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for the group (default: 60)")
@@ -59,13 +59,13 @@ public final class ConvictionsCommand implements Callable<Integer> {
     @Option(
             names = "--proofs",
             paramLabel = "FOLDER",
-            description = "writes conviction-N.cbor there for each conviction, which 'kingcobra verify' checks")
+            description = "write conviction-N.cbor to this folder for each conviction, for 'kingcobra verify'")
     private Optional<Path> proofs = Optional.empty();
 
     @Override
     public Integer call() throws UsageException, IOException {
         if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
-            throw new UsageException("expected a --timeout of 1 to 86400 seconds, got " + timeoutSeconds);
+            throw new UsageException("invalid --timeout: expected 1 to 86400 seconds, got " + timeoutSeconds);
         }
         GroupConfig config = group.load();
         try (Client client = reader.connect(config, Duration.ofSeconds(timeoutSeconds))) {
@@ -86,7 +86,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
-            throw new UsageException("expected a folder that can be written, got " + SafeText.of(folder.toString()));
+            throw new UsageException("cannot write to the folder " + SafeText.of(folder.toString()));
         }
         for (Conviction conviction : record.convictions()) {
             Path file = folder.resolve("conviction-" + conviction.number() + ProofFile.EXTENSION);

@@ -17,7 +17,10 @@ public final class GroupFileOptions {
             description = "the group.yaml that init wrote (default: group/group.yaml)")
     private Path file = Path.of("group", GroupConfig.FILE_NAME);
 
-    @Option(names = "--keys", paramLabel = "FOLDER", description = "where the key files are (default: beside the file)")
+    @Option(
+            names = "--keys",
+            paramLabel = "FOLDER",
+            description = "the folder of the key files (default: that of --config)")
     private @Nullable Path keys;
 
     public GroupConfig load() throws UsageException {

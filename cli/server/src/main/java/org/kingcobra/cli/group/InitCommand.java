@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "init",
-        description = "Makes a group for several machines: its keys, their certificates and group.yaml.",
+        description = "Creates the keys, the certificates and the group.yaml of a new group.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -35,8 +35,8 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--standbys",
             paramLabel = "N",
-            description =
-                    "further replicas, each of which can replace a convicted one; they take the last hosts (default: 0)")
+            description = "the number of standbys, which can replace convicted replicas; they use the last hosts "
+                    + "(default: 0)")
     private int standbys;
 
     @Override

@@ -12,7 +12,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.model.GroupSize;
 import picocli.CommandLine.Option;
 
-/** The options that say where a new group's files go and where its replicas run. */
+/** The options for a new group's output folder and its replicas' addresses. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class NewGroupOptions {
     private static final int USUAL_REPLICAS = 4;
@@ -22,32 +22,36 @@ final class NewGroupOptions {
             names = "--dir",
             required = true,
             paramLabel = "FOLDER",
-            description = "where the files go; none is replaced")
+            description = "the output folder; existing files are never replaced")
     Path folder;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "how many (default: one for each host, or 4)")
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "the number of replicas (default: one for each host, or 4)")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(
             names = "--hosts",
             split = ",",
             paramLabel = "HOST[:PORT]",
-            description = "one for each replica (default: localhost, with consecutive ports)")
+            description = "the address of each replica (default: localhost, with consecutive ports)")
     private List<String> hosts = new ArrayList<>();
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "of hosts that name none, or the first on localhost (default: 7400)")
+            description = "the port of hosts that give none, or the first port on localhost (default: 7400)")
     private Optional<Integer> port = Optional.empty();
 
     @Option(
             names = "--heap-mb",
             paramLabel = "N",
-            description = "the smallest Java heap of a replica, from which the group's limits follow (default: 2048)")
+            description =
+                    "the smallest Java heap of any replica in MiB; it determines the group's limits (default: 2048)")
     private Optional<Integer> heapMegabytes = Optional.empty();
 
-    /** Whether an option says how many replicas there are, or where. */
+    /** Whether an option gives the number of replicas or their addresses. */
     boolean namesReplicas() {
         return replicas.isPresent() || !hosts.isEmpty() || port.isPresent();
     }
@@ -56,7 +60,7 @@ final class NewGroupOptions {
         return addresses(0);
     }
 
-    /** The addresses of the replicas, followed by those of so many standbys. */
+    /** The addresses of the replicas, followed by those of the standbys. */
     List<Address> addresses(int standbys) {
         checkArgument(
                 standbys >= 0 && standbys < GroupSize.MAX_REPLICAS,

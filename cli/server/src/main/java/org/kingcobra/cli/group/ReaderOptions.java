@@ -17,7 +17,7 @@ final class ReaderOptions {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "reads with the key NAME.p12; a group that serves only listed clients needs that")
+            description = "read with the key NAME.p12; required if the group serves only listed clients")
     private Optional<String> name = Optional.empty();
 
     /** Throws a {@link ClientException} if no quorum answers in time, or the group does not serve the key. */

@@ -65,7 +65,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
     @Mixin
     private GroupFileOptions group;
 
-    @Option(names = "--as", paramLabel = "NAME", description = "the key NAME.p12 signs (default: authority)")
+    @Option(names = "--as", paramLabel = "NAME", description = "sign with the key NAME.p12 (default: authority)")
     private String signer = GroupConfig.AUTHORITY;
 
     @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long a change may take (default: 300)")
@@ -74,7 +74,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
     @Option(
             names = "--if-configuration",
             paramLabel = "N",
-            description = "refuse unless N is the group's newest configuration")
+            description = "fail unless N is the group's newest configuration")
     private Optional<Long> expected = Optional.empty();
 
     /** Without a subcommand it shows the configuration in force. */
@@ -83,7 +83,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return run(authority -> describe(authority.configuration()));
     }
 
-    @Command(name = "key", description = "Writes a new key to NAME.p12, and prints its public half.")
+    @Command(name = "key", description = "Writes a new key to NAME.p12, and prints the public key.")
     int key(@Parameters(paramLabel = "NAME") String name) throws UsageException {
         GroupConfig config = group.load();
         Identity made = GroupFileOptions.checked(() -> {
@@ -98,7 +98,9 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    @Command(name = "add", description = "Gives a free seat to a learner, which votes when it has caught up.")
+    @Command(
+            name = "add",
+            description = "Adds a replica under a free id. It starts as a learner, and votes once it has caught up.")
     int add(
             @Parameters(paramLabel = "ID") int id,
             @Parameters(paramLabel = "KEY", description = KEY) String key,
@@ -109,7 +111,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return run(authority -> record(authority, authority.add(id, holder, at)));
     }
 
-    @Command(name = "standby", description = "Gives a free seat to a standby, which can replace a convicted voter.")
+    @Command(name = "standby", description = "Adds a standby under a free id. It can replace a convicted voter.")
     int standby(
             @Parameters(paramLabel = "ID") int id,
             @Parameters(paramLabel = "KEY", description = KEY) String key,
@@ -127,7 +129,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
                 authority
                         .configuration()
                         .key(id)
-                        .orElseThrow(() -> new IllegalArgumentException("the group has no seat " + id)),
+                        .orElseThrow(() -> new IllegalArgumentException("the group has no replica " + id)),
                 reason));
     }
 
@@ -136,7 +138,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return perform(GroupAuthority::resume);
     }
 
-    @Command(name = "replace", description = "Gives a seat to a new voting key, on the same host or on another.")
+    @Command(name = "replace", description = "Gives a replica id a new voting key, on the same host or on another.")
     int replace(
             @Parameters(paramLabel = "ID") int id,
             @Parameters(paramLabel = "KEY", description = KEY) String key,
@@ -154,16 +156,18 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return run(authority -> record(authority, authority.move(id, at)));
     }
 
-    @Command(name = "remove", description = "Removes a seat. Its process ends by itself when it is no longer needed.")
+    @Command(name = "remove", description = "Removes a replica. Its process exits when it is no longer needed.")
     int remove(
             @Parameters(paramLabel = "ID") int id,
-            @Option(names = "--lower-f", description = "even if the group then tolerates fewer faults")
+            @Option(names = "--lower-f", description = "remove it even if the group then tolerates fewer faults")
                     boolean mayLowerF)
             throws UsageException {
         return run(authority -> record(authority, authority.remove(id, mayLowerF)));
     }
 
-    @Command(name = "withdraw", description = "Withdraws a replacement that waits, because too few other replicas run.")
+    @Command(
+            name = "withdraw",
+            description = "Cancels a replacement that is pending because too few other replicas run.")
     int withdraw() throws UsageException {
         return perform(GroupAuthority::withdraw);
     }
@@ -183,12 +187,12 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return run(authority -> describe(record(authority, authority.transferTo(next))));
     }
 
-    @Command(name = "retract", description = "Takes back this key's approvals that still wait for other keys.")
+    @Command(name = "retract", description = "Cancels this key's approvals that still wait for other keys.")
     int retract() throws UsageException {
         return perform(GroupAuthority::retract);
     }
 
-    @Command(name = "await", description = "Waits until a seat's holder has caught up and votes, and updates the file.")
+    @Command(name = "await", description = "Waits until a replica has caught up and votes, then updates group.yaml.")
     int await(@Parameters(paramLabel = "ID") int id) throws UsageException {
         return run(authority -> record(authority, authority.awaitVoting(id)));
     }
@@ -198,13 +202,13 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return perform(authority -> authority.serve(served == Served.OPEN ? ClientPolicy.OPEN : ClientPolicy.LISTED));
     }
 
-    @Command(name = "permit", description = "Puts a client on the list.")
+    @Command(name = "permit", description = "Adds a client to the list of permitted clients.")
     int permit(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
         ClientId client = publicKey(key);
         return perform(authority -> authority.permit(client));
     }
 
-    @Command(name = "revoke", description = "Takes a client off the list.")
+    @Command(name = "revoke", description = "Removes a client from the list of permitted clients.")
     int revoke(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
         ClientId client = publicKey(key);
         return perform(authority -> authority.revoke(client));
@@ -214,7 +218,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
             name = "upgrade",
             description = "Switches a service to a version that a quorum runs. Replicas that lack the version stop.")
     int upgrade(
-            @Parameters(paramLabel = "SERVICE", description = "its name, as status shows it, or its tag")
+            @Parameters(paramLabel = "SERVICE", description = "the service's name, as status shows it, or its tag")
                     String service,
             @Parameters(paramLabel = "VERSION") int version)
             throws UsageException {
@@ -238,8 +242,8 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return tags.stream()
                 .filter(tag -> Collections.frequency(tags, tag) >= status.size().oneCorrect())
                 .findFirst()
-                .orElseThrow(() -> new UsageException(
-                        SafeText.line("expected a service that " + status.size().oneCorrect()
+                .orElseThrow(() -> new UsageException(SafeText.line(
+                        "unknown service: expected one that " + status.size().oneCorrect()
                                 + " running replicas mount, got '" + service + "': see kingcobra status")));
     }
 

@@ -37,8 +37,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "recover",
         description = {
-            "Founds a new group on a backup, or on the folder of one replica of a lost group.",
-            "It keeps the old group's addresses and limits, unless options name others."
+            "Creates a new group from a backup, or from the folder of one replica of a lost group.",
+            "It keeps the old group's addresses and limits, unless options override them."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -63,7 +63,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--keys",
             paramLabel = "FOLDER",
-            description = "where the old key files are (default: beside the old group.yaml)")
+            description = "the folder of the old key files (default: that of the old group.yaml)")
     private Optional<Path> keyFolder = Optional.empty();
 
     @Option(
@@ -125,7 +125,8 @@ public final class RecoverCommand implements Callable<Integer> {
             return services.mounts(stored.settings(), stored.genesis());
         } else if (!stored.genesis().authorityKeys().isEmpty()) {
             throw new IOException(
-                    "the group has an authority: name its group.yaml with --config, beside which the authority's key lies");
+                    "the group has an authority: name its group.yaml with --config, and put the authority's "
+                            + "key beside it");
         }
         return StandardServices.of(stored)
                 .orElseThrow(() -> new IOException(

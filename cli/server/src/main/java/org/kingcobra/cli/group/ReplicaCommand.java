@@ -43,13 +43,13 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Mixin
     private GroupFileOptions group;
 
-    @Option(names = "--id", required = true, paramLabel = "N", description = "its seat")
+    @Option(names = "--id", required = true, paramLabel = "N", description = "the replica's id")
     private int id;
 
     @Option(
             names = "--data",
             paramLabel = "FOLDER",
-            description = "its log and state (default: replica-N beside the keys)")
+            description = "the folder of its log and state (default: replica-N beside the keys)")
     private Optional<Path> data = Optional.empty();
 
     @Option(names = "--key", paramLabel = "NAME", description = "its voting key, NAME.p12 (default: replica-N)")
@@ -58,19 +58,20 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "where it binds (default: the port of its address)")
+            description = "the address to bind (default: the port of its address)")
     private Optional<String> listen = Optional.empty();
 
     @Option(
             names = "--monitor",
             paramLabel = "HOST:PORT",
-            description = "serves /livez, /readyz and /metrics there (default: nowhere)")
+            description = "serve /livez, /readyz and /metrics at this address (default: off)")
     private Optional<String> monitor = Optional.empty();
 
     @Option(
             names = "--tls",
             paramLabel = "FOLDER",
-            description = "holds tls.crt and tls.key, which may change while it runs (default: it makes its own)")
+            description = "the folder of tls.crt and tls.key, which may change while the replica runs (default: a "
+                    + "generated certificate)")
     private Optional<Path> tls = Optional.empty();
 
     @Mixin
@@ -82,7 +83,7 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Option(
             names = "--format-version",
             paramLabel = "N",
-            description = "the newest wire and log format that it uses (default: ${DEFAULT-VALUE})")
+            description = "the newest wire and log format to use (default: ${DEFAULT-VALUE})")
     private int formatVersion = FormatVersion.NEWEST.number();
 
     @Option(
@@ -126,7 +127,7 @@ public final class ReplicaCommand implements Callable<Integer> {
     private ReplicaOptions options(GroupConfig config) {
         checkArgument(
                 listen.isPresent() || config.addresses().containsKey(id),
-                "expected one of the ids %s, got %s",
+                "unknown --id: expected one of the ids %s, got %s",
                 config.addresses().keySet(),
                 id);
         EngineSettings settings = EngineSettings.DEFAULT

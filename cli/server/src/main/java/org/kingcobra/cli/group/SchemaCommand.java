@@ -31,7 +31,7 @@ public final class SchemaCommand implements Callable<Integer> {
     @Option(
             names = "--service-version",
             paramLabel = "N",
-            description = "leaves out what later versions add (default: the newest)")
+            description = "print the schema of this version of the service (default: the newest)")
     private int version = RecordCodec.NEWEST;
 
     @Option(names = "--package", paramLabel = "NAME", description = "the file's package (default: ${DEFAULT-VALUE})")
@@ -40,11 +40,12 @@ public final class SchemaCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException {
         if (services.isEmpty() || version < Mount.FIRST_VERSION) {
-            throw new UsageException("expected --service CLASS, and a version from 1");
+            throw new UsageException(
+                    "no service, or an invalid version: give --service CLASS, and a --service-version of at least 1");
         }
         ApiSchema schema = Services.schema(services.named(), version);
         if (schema.entries().isEmpty()) {
-            throw new UsageException("expected a typed service with a command, a query or an event");
+            throw new UsageException("nothing to print: name a typed service with a command, a query or an event");
         }
         spec.commandLine().getOut().print(GroupFileOptions.checked(() -> ProtoFile.print(schema, packageName)));
         return ExitCode.OK;

@@ -15,7 +15,10 @@ import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.cli.SafeText;
 
-/** The lines of {@code status} about services: the version in force, what each replica runs, and who holds a switch up. */
+/**
+ * The lines of {@code status} about services: the version in force, each replica's versions, and the replicas that
+ * delay an upgrade.
+ */
 final class ServiceLines {
     private ServiceLines() {}
 
@@ -57,7 +60,7 @@ final class ServiceLines {
         return lines.stream().map(line -> SafeText.line(line) + "\n").collect(joining());
     }
 
-    /** A lagging or faulty replica may report something else than the others. */
+    /** A lagging or faulty replica may report a different value than the others. */
     private static <T> T mostReported(Map<Integer, ServiceStatus> reports, Function<ServiceStatus, T> part) {
         List<T> parts = reports.values().stream().map(part).toList();
         return Collections.max(parts, Comparator.comparingInt(each -> Collections.frequency(parts, each)));

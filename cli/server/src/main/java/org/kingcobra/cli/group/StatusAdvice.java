@@ -16,7 +16,7 @@ import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.model.Digest;
 
-/** The last lines of {@code status}: what its table shows, and what the operator should do about it. */
+/** The last lines of {@code status}: the problems that its table shows, and advice for the operator. */
 final class StatusAdvice {
     private final GroupStatus status;
     private final List<String> findings = new ArrayList<>();
@@ -43,9 +43,9 @@ final class StatusAdvice {
         }
         List<Integer> down = ids(replicaId -> replicaId.health().isEmpty() && !foreign.contains(replicaId.id()));
         if (!down.isEmpty()) {
-            findings.add(
-                    name(down)
-                            + ": no answer. Read the log there first: a replica also stops to keep its files from a fork. Then start the process again.");
+            findings.add(name(down)
+                    + ": no answer. Read its log first: a replica also stops to keep its files from a fork. Then "
+                    + "start the process again.");
         }
         status.replicas()
                 .forEach(
@@ -78,7 +78,10 @@ final class StatusAdvice {
         return Stream.concat(findings.stream(), hints.stream()).toList();
     }
 
-    /** A replica that has lost its votes is seated again by a quorum of the others, so too many of them wait for ever. */
+    /**
+     * Only a quorum of the others can readmit a replica that has lost its votes. If too many have lost them, they wait
+     * for ever.
+     */
     private void lostVotes() {
         List<Integer> lost =
                 ids(replicaId -> replicaId.votes() && replicaId.health().equals(Optional.of(Health.NOT_VOTING)));
@@ -93,10 +96,10 @@ final class StatusAdvice {
                             replicaId -> replicaId.report().orElseThrow().sequence()))
                     .map(replicaId -> "the folder of replica " + replicaId.id())
                     .orElse("any folder that holds a log");
-            findings.add("The group cannot go on: " + name(lost)
-                    + " have lost their votes, and no quorum is left to take them back."
-                    + " If their folders still exist, check --data and the mounts, and start them on those. Otherwise stop all replicas, and run"
-                    + " 'kingcobra recover --config group.yaml --dir NEW --from FOLDER' on " + furthest
+            findings.add("The group cannot continue: " + name(lost)
+                    + " have lost their votes, and no quorum is left to readmit them. If their folders still "
+                    + "exist, check --data and the mounts, and start them on those. Otherwise stop all replicas, "
+                    + "and run 'kingcobra recover --config group.yaml --dir NEW --from FOLDER' on " + furthest
                     + ", or on a backup.");
         }
     }
@@ -164,23 +167,24 @@ final class StatusAdvice {
         return Optional.ofNullable(
                 switch (health) {
                     case READY, OTHER_HISTORY -> null;
-                    case STOPPED -> "stopping. Read the log there, and start the process again.";
+                    case STOPPED -> "stopping. Read its log, and start the process again.";
                     case STARTING -> "starting. Wait, and start the others: a replica with an empty folder needs them.";
-                    case STUCK -> "no turn of the loop for a minute. Take a thread dump, and restart the process.";
-                    case BUSY -> "no turn of the loop for five seconds. Look for a slow service or a full heap.";
-                    case DISK_FULL -> "the disk is full. Make room; voting goes on by itself.";
+                    case STUCK ->
+                        "its event loop has stalled for a minute. Take a thread dump, and restart the process.";
+                    case BUSY -> "its event loop has stalled for five seconds. Look for a slow service or a full heap.";
+                    case DISK_FULL -> "the disk is full. Free some space; voting then resumes automatically.";
                     case DIVERGED ->
                         "the state differs from a quorum's, and is being replaced. Look for a service that is not deterministic.";
                     case SPLIT ->
                         "the results differ from those of more than f peers. Run the same release everywhere, and look for a service that is not deterministic.";
                     case CLOCK_AHEAD ->
                         "the clock is far ahead of agreed time. Correct it, or start with --confirm-date if the group was stopped that long.";
-                    case NO_QUORUM -> "no quorum was heard for five seconds. Start the others, or mend the network.";
-                    case LAGGING -> "behind the others. Wait; if it stays so, check CPU, disk and links.";
+                    case NO_QUORUM -> "no quorum was heard for five seconds. Start the others, or repair the network.";
+                    case LAGGING -> "behind the others. Wait; if this persists, check CPU, disk and links.";
                     case NOT_VOTING ->
                         status.faultsStillTolerated() < 0
                                 ? null
-                                : "new, or without earlier votes. Wait until the group has given the vote back.";
+                                : "new, or without earlier votes. Wait until the group has readmitted it as a voter.";
                 });
     }
 

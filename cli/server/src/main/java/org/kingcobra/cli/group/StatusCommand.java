@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "status",
-        description = "Shows each replica's state, who leads, how many more faults are tolerated, and what to do.",
+        description = "Shows each replica's state, the leader, the number of further faults tolerated, and advice.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -52,7 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException {
         if (timeoutMillis < 1) {
-            throw new UsageException("expected a timeout of at least 1 ms, got " + timeoutMillis);
+            throw new UsageException("invalid --timeout-ms: expected at least 1, got " + timeoutMillis);
         }
         GroupConfig config = group.load();
         GroupStatus status = Clients.status(config, Duration.ofMillis(timeoutMillis));

@@ -1,4 +1,4 @@
-/** The commands that make, run, watch and change a group on several machines. */
+/** The commands that create, run, monitor and change a group on several machines. */
 @NullMarked
 package org.kingcobra.cli.group;
 

@@ -52,8 +52,8 @@ import org.kingcobra.cli.UsageException;
 /**
  * Serves {@code /livez}, {@code /readyz} and {@code /metrics}. It changes nothing, and never waits for the replica.
  *
- * <p>A new connection is never refused: the oldest one of the address with the most gives way. So idle and slow connections
- * cannot silence a probe. A connection carries one request.
+ * <p>A new connection is never refused: the oldest one of the address with the most is closed instead. So idle and slow
+ * connections cannot silence a probe. A connection carries one request.
  */
 public final class MonitorServer implements AutoCloseable {
     static final int CONNECTIONS_MAX = 16;
@@ -64,7 +64,10 @@ public final class MonitorServer implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("kingcobra-monitor", true), NioIoHandler.newFactory());
 
-    /** A scrape asks the disk, so probes must not wait for it. The oldest waiting one has lost its connection first. */
+    /**
+     * A scrape reads the disk, so probes must not wait for it. The oldest waiting scrape is the first to lose its
+     * connection.
+     */
     private final ExecutorService scrapes = new ThreadPoolExecutor(
             1,
             1,
@@ -142,7 +145,7 @@ public final class MonitorServer implements AutoCloseable {
             case "/livez" -> send(channel, status(now.isLive()), state);
             case "/readyz" -> send(channel, status(now == Health.READY), state);
             case "/metrics" -> scrapes.execute(() -> send(channel, HttpResponseStatus.OK, registry.scrape()));
-            default -> send(channel, HttpResponseStatus.NOT_FOUND, "expected /livez, /readyz or /metrics\n");
+            default -> send(channel, HttpResponseStatus.NOT_FOUND, "not found: use /livez, /readyz or /metrics\n");
         }
     }
 
@@ -179,12 +182,12 @@ public final class MonitorServer implements AutoCloseable {
                 if (request.decoderResult().isSuccess()) {
                     answer(context.channel(), new QueryStringDecoder(request.uri()).rawPath());
                 } else {
-                    send(context.channel(), HttpResponseStatus.BAD_REQUEST, "expected an HTTP request\n");
+                    send(context.channel(), HttpResponseStatus.BAD_REQUEST, "malformed HTTP request\n");
                 }
             }
         }
 
-        /** A probe that leaves early is no news. */
+        /** A probe that disconnects early is not worth a log line. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
             var unused = context.close();

@@ -361,7 +361,7 @@ class GatewayIT {
             }
             assertEquals("OK 20", group.run("bob", "balance"));
             assertLinesMatch(
-                    List.of(".* a line without its end.*", ".* ERROR .*", ".* did not take its last \\d+ replies.*"),
+                    List.of(".* an unterminated line.*", ".* ERROR .*", ".* did not read its last \\d+ replies.*"),
                     List.copyOf(log));
         }
     }

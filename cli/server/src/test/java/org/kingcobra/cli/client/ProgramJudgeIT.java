@@ -40,8 +40,8 @@ class ProgramJudgeIT {
 
     @Test
     void programThatFailsOrHangsGivesNoVote() {
-        assertFailsInOneLine("has ended with status 3", "echo uphold; exit 3", Duration.ofMinutes(1));
+        assertFailsInOneLine("exited with status 3", "echo uphold; exit 3", Duration.ofMinutes(1));
         assertFailsInOneLine("expected uphold, reject or abstain", "echo guilty", Duration.ofMinutes(1));
-        assertFailsInOneLine("has not ended within", "echo uphold; sleep 60", Duration.ofMillis(200));
+        assertFailsInOneLine("did not exit within", "echo uphold; sleep 60", Duration.ofMillis(200));
     }
 }

@@ -133,7 +133,7 @@ class TextClientTest {
         assertDialogue("""
                 authority channel hall C 1 alice bob mint => OK sensors=3 tau=1
                 alice reading hall 1 -1.5 3 => OK round=1
-                bob reading hall 1 4 2 => INVALID expected the lower end first
+                bob reading hall 1 4 2 => INVALID the interval is reversed: give the lower end first
                 bob reading hall 1 2 1e9 => INVALID expected a decimal .*
                 bob#1 reading hall 1 2.0000009 4 => OK round=1
                 bob fuse hall 1 => REFUSED .*
@@ -154,7 +154,7 @@ class TextClientTest {
     }
 
     @Test
-    void theFirstOutcomeOfAnIdStandsWhateverTheStateIsLater() throws UsageException {
+    void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
         assertDialogue("""
                 alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
                 mint#a mint 3 alice => OK minted=3 to=alice coins=1-3

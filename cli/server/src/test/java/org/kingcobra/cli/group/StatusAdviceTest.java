@@ -74,7 +74,7 @@ class StatusAdviceTest {
         add(2, Health.NOT_VOTING, ONE, ONE);
         add(2, Health.READY, ONE, ONE);
 
-        assertFinds("cannot go on", "replicas 0, 1", "kingcobra recover", "the folder of replica 2");
+        assertFinds("cannot continue", "replicas 0, 1", "kingcobra recover", "the folder of replica 2");
     }
 
     @Test
@@ -86,7 +86,7 @@ class StatusAdviceTest {
     }
 
     @Test
-    void onePeersWordAboutAnotherHistoryCountsForNothing() {
+    void onePeersReportOfAnotherHistoryIsIgnored() {
         add(Optional.empty(), Optional.empty());
         add(1, Health.READY, ONE, ONE, 0);
         add(2, Health.READY, ONE, ONE);
@@ -99,6 +99,6 @@ class StatusAdviceTest {
         add(3, Health.READY, ONE, ONE);
         add(1, Health.DISK_FULL, ONE, ONE);
 
-        assertFinds("replica 3", "Make room");
+        assertFinds("replica 3", "Free some space");
     }
 }

@@ -45,7 +45,7 @@ class MonitorServerIT {
     }
 
     @Test
-    void theOldestIdleConnectionGivesWay() throws IOException, UsageException {
+    void theOldestIdleConnectionIsClosedFirst() throws IOException, UsageException {
         try (MonitorServer server = new MonitorServer(new InetSocketAddress(LOOPBACK, 0));
                 Closer open = Closer.create()) {
             Socket oldest = open.register(send(server, ""));

@@ -178,8 +178,8 @@ class RunningGroupIT {
         "client balance bob, group.yaml",
         "client key ../x, expected key NAME",
         "gateway --listen 0.0.0.0:7600, --insecure-remote",
-        "gateway --allow mint, expected --allow",
-        "gateway --as authority --allow revoke-ids, expected --allow"
+        "gateway --allow mint, invalid --allow",
+        "gateway --as authority --allow revoke-ids, invalid --allow"
     })
     void mistakesAreExplainedWithoutAGroup(String line, String hint) {
         CommandRun run = run(line);

@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "console",
-        description =
-                "Serves one live, read-only page on loopback: who is corrupt and why, and the state of the group.",
+        description = "Serves a live, read-only page on loopback with the group's state, its corrupt members and "
+                + "the evidence.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -44,13 +44,16 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Mixin
     private GroupFileOptions group;
 
-    @Option(names = "--port", paramLabel = "N", description = "on 127.0.0.1; 0 takes a free one (default: 8035)")
+    @Option(
+            names = "--port",
+            paramLabel = "N",
+            description = "the port on 127.0.0.1; 0 picks a free one (default: 8035)")
     private int port = 8_035;
 
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "reads with the key NAME.p12; a group that serves only listed clients needs that")
+            description = "read with the key NAME.p12; required if the group serves only listed clients")
     private Optional<String> reader = Optional.empty();
 
     @Option(
@@ -67,10 +70,10 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException {
         if (port < 0 || port > PORT_MAX) {
-            throw new UsageException("expected a --port of 0 to " + PORT_MAX + ", got " + port);
+            throw new UsageException("invalid --port: expected 0 to " + PORT_MAX + ", got " + port);
         } else if (timeoutSeconds < 1 || timeoutSeconds > TIMEOUT_SECONDS_MAX) {
             throw new UsageException(
-                    "expected a --timeout of 1 to " + TIMEOUT_SECONDS_MAX + " seconds, got " + timeoutSeconds);
+                    "invalid --timeout: expected 1 to " + TIMEOUT_SECONDS_MAX + " seconds, got " + timeoutSeconds);
         }
         GroupConfig config = group.load();
         Set<ClientId> seedKeys = seedKeys(config);
@@ -100,7 +103,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                 keys.add(new ClientId(ByteString.fromHex(seed)));
             } else {
                 throw new UsageException(
-                        "expected a client's name from group.yaml or a key of 64 hexadecimal digits as a seed, got "
+                        "unknown seed: expected a client's name from group.yaml or a key of 64 hexadecimal digits, got "
                                 + SafeText.of(seed));
             }
         }

@@ -26,8 +26,8 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.console.ConsolePage;
 
 /**
- * Serves the page and its receipts on loopback. Any web site can make a browser call this address. So the server refuses
- * a foreign Host header, which stops DNS rebinding, and refuses what another site's page has asked for.
+ * Serves the page and its receipts on loopback. Any web site can make a browser call this address. So the server
+ * refuses a foreign Host header, which stops DNS rebinding, and refuses cross-site requests.
  */
 final class ConsoleServer implements AutoCloseable {
     private static final int THREADS = 8;
@@ -98,15 +98,15 @@ final class ConsoleServer implements AutoCloseable {
         List<String> hosts = headers.getOrDefault("Host", List.of());
         String path = exchange.getRequestURI().getRawPath();
         if (hosts.size() != 1 || !OWN_HOST.matcher(hosts.get(0)).matches()) {
-            return Response.text(HTTP_FORBIDDEN, "expected the host localhost or 127.0.0.1: open " + url());
+            return Response.text(HTTP_FORBIDDEN, "the host is neither localhost nor 127.0.0.1: open " + url());
         } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
-            return Response.text(HTTP_BAD_METHOD, "expected GET or HEAD, because the console is read-only");
+            return Response.text(HTTP_BAD_METHOD, "the console is read-only: use GET or HEAD");
         }
         boolean isForeign =
                 !List.of("same-origin", "none").containsAll(headers.getOrDefault("Sec-Fetch-Site", List.of()));
         boolean isLinkToPage = path.equals("/") && "document".equals(headers.getFirst("Sec-Fetch-Dest"));
         if (isForeign && !isLinkToPage) {
-            return Response.text(HTTP_FORBIDDEN, "another site has asked for this: open " + url());
+            return Response.text(HTTP_FORBIDDEN, "cross-site requests are refused: open " + url());
         }
         return path.equals("/")
                 ? new Response(HTTP_OK, "text/html; charset=utf-8", ByteString.copyFromUtf8(feed.page()))
@@ -116,7 +116,7 @@ final class ConsoleServer implements AutoCloseable {
     private Response receipt(String path) {
         Matcher matcher = RECEIPT.matcher(path);
         if (!matcher.matches()) {
-            return Response.text(HTTP_NOT_FOUND, "expected /, or the link of a receipt");
+            return Response.text(HTTP_NOT_FOUND, "not found: open /, or the link of a receipt");
         }
         long number = Long.parseLong(matcher.group(2));
         try {
@@ -126,8 +126,7 @@ final class ConsoleServer implements AutoCloseable {
                     .map(file -> new Response(HTTP_OK, "application/cbor", file))
                     .orElse(Response.text(HTTP_NOT_FOUND, "the group keeps no verdict of that number"));
         } catch (ClientException | CompletionException | RefusedException e) {
-            return Response.text(
-                    HTTP_UNAVAILABLE, "the group has given no receipt; try again: " + OnDemand.describe(e));
+            return Response.text(HTTP_UNAVAILABLE, "the group returned no receipt; try again: " + OnDemand.describe(e));
         }
     }
 

@@ -25,12 +25,13 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "demo",
-        description =
-                "Plays a cloud with corrupt members and a tampered replica, and shows how the group catches them.",
+        description = "Simulates a cloud with corrupt members and a tampered replica, and shows how the group "
+                + "catches them.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Without --members, --corrupt and --rounds it tells a short story. With any of them it plays at scale.",
+            "Without --members, --corrupt and --rounds it narrates a short story. With any of them it "
+                    + "runs at scale.",
             "Equal seeds give equal output; durations go to standard error.",
             "Exit status: 0 if every invariant holds, 1 if one is broken or a line malformed, 2 for wrong usage, 3 if the group fails."
         })
@@ -50,54 +51,60 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--seed",
             paramLabel = "S",
             defaultValue = "1",
-            description = "draws the corrupt members; default ${DEFAULT-VALUE}")
+            description = "the random seed that picks the corrupt members (default: ${DEFAULT-VALUE})")
     private long seed;
 
-    @Option(names = "--members", paramLabel = "N", description = "16 to 2048; default at scale: " + USUAL_MEMBERS)
+    @Option(
+            names = "--members",
+            paramLabel = "N",
+            description = "the number of members, 16 to 2048 (default at scale: " + USUAL_MEMBERS + ")")
     private @Nullable Integer members;
 
     @Option(
             names = "--corrupt",
             paramLabel = "SHARE",
-            description = "of each role, 0 to 0.333; default at scale: " + USUAL_CORRUPT)
+            description = "the corrupt share of each role, 0 to 0.333 (default at scale: " + USUAL_CORRUPT + ")")
     private @Nullable Double corrupt;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "each seller gets one order in each; default at scale: " + USUAL_ROUNDS)
+            description =
+                    "the number of rounds; each seller gets one order a round (default at scale: " + USUAL_ROUNDS + ")")
     private @Nullable Integer rounds;
 
-    @Option(names = "--engine", paramLabel = "NAME", description = "which engine orders; default: smart")
+    @Option(names = "--engine", paramLabel = "NAME", description = "the ordering engine (default: smart)")
     private @Nullable String engine;
 
-    @Option(names = "--local", description = "runs the services in one thread, without replicas")
+    @Option(names = "--local", description = "run the services in one thread, without replicas")
     private boolean local;
 
     @Option(
             names = "--readings",
             paramLabel = "FILE",
-            description = "what the sensors truly measure: a file as fuse reads, of which the first rounds are played")
+            description = "the sensors' true values, in a file as for fuse; only its first rounds are used")
     private @Nullable Path readings;
 
     @Mixin
     private ReadingOptions columns;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "saves the console's page of the cloud")
+    @Option(names = "--html", paramLabel = "FILE", description = "save the console's page of the cloud")
     private @Nullable Path html;
 
-    @Option(names = "--json", description = "one JSON object")
+    @Option(names = "--json", description = "print one JSON object instead of text")
     private boolean json;
 
     @Override
     public Integer call() throws UsageException {
         Optional<String> wantedEngine = Engines.wanted(engine);
-        expect(!local || engine == null, "expected --local or --engine, not both: no engine runs without replicas");
+        expect(!local || engine == null, "--local runs no engine: give --local or --engine, not both");
         boolean isAtScale = members != null || corrupt != null || rounds != null;
-        expect(!isAtScale || readings == null, "expected --readings without --members, --corrupt and --rounds");
+        expect(
+                !isAtScale || readings == null,
+                "--readings works only in the short story: remove --members, --corrupt and --rounds");
         if (html != null) {
             OutputFile.check(html);
-            expect(!isReadings(html), "expected --html of another file than --readings");
+            expect(!isReadings(html), "--html would overwrite --readings: choose another file");
         }
         long startNanos = System.nanoTime();
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
@@ -130,12 +137,15 @@ public final class DemoCommand implements Callable<Integer> {
         int length = Objects.requireNonNullElse(rounds, USUAL_ROUNDS);
         expect(
                 size >= Population.MEMBERS_MIN && size <= Population.MEMBERS_MAX,
-                "expected --members of " + Population.MEMBERS_MIN + " to " + Population.MEMBERS_MAX + ", got " + size);
+                "invalid --members: expected " + Population.MEMBERS_MIN + " to " + Population.MEMBERS_MAX + ", got "
+                        + size);
         long permille = Math.round(1_000 * share);
         expect(
                 share >= 0 && permille <= Population.CORRUPT_PERMILLE_MAX,
-                "expected --corrupt of 0 to 0.333, because fusion tolerates less than a third; got " + share);
-        expect(length >= 1 && length <= ROUNDS_MAX, "expected --rounds of 1 to " + ROUNDS_MAX + ", got " + length);
+                "invalid --corrupt: expected 0 to 0.333, because fusion tolerates less than a third; got " + share);
+        expect(
+                length >= 1 && length <= ROUNDS_MAX,
+                "invalid --rounds: expected 1 to " + ROUNDS_MAX + ", got " + length);
         return Population.atScale(seed, size, (int) permille, length);
     }
 
@@ -143,7 +153,7 @@ public final class DemoCommand implements Callable<Integer> {
         if (readings != null) {
             return MeasuredField.read(readings, columns, spec.commandLine().getErr()::println, progress);
         }
-        expect(columns.areDefault(), "expected --readings FILE beside what chooses its columns and rows");
+        expect(columns.areDefault(), "the options for columns and rows need a file: add --readings FILE");
         return MeasuredField.NONE;
     }
 

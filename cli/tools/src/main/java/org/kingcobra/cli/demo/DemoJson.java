@@ -29,7 +29,7 @@ final class DemoJson {
         try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
             new DemoJson(json).write(population, report);
         } catch (IOException e) {
-            throw new AssertionError("a string writer does no input or output", e);
+            throw new AssertionError("a StringWriter cannot fail", e);
         }
         return text + "\n";
     }

@@ -9,7 +9,7 @@ import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
 
-/** The console's page of a cloud, with one section that no console can have: the comparison with the population. */
+/** The console's page of a cloud, with one section that no console can have: the comparison with the true offenders. */
 final class DemoPage {
     private static final List<String> COLUMNS =
             List.of("Offence", "Ground", "Offenders", "Caught", "Precision", "Recall", "Delay in rounds");
@@ -20,7 +20,7 @@ final class DemoPage {
         ConsolePage.Section detection = new ConsolePage.Section(
                 "detection",
                 "Detection",
-                report.setting() + " The table compares the group's convictions with the cast of seed "
+                report.setting() + " The table compares the group's convictions with the true offenders of seed "
                         + population.seed() + ". " + DemoText.errors(population, report.score()),
                 Html.table(
                         COLUMNS,

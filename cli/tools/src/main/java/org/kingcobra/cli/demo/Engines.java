@@ -10,11 +10,11 @@ import org.kingcobra.cli.UsageException;
 public final class Engines {
     private Engines() {}
 
-    /** What {@code --engine} asks for, checked before anything starts; empty where nobody asks. */
+    /** The engine that {@code --engine} names, or empty without that option. It is checked before anything starts. */
     public static Optional<String> wanted(@Nullable String name) throws UsageException {
         if (name != null && !Replicas.engines().contains(name)) {
-            throw new UsageException(
-                    "expected --engine of " + String.join(", ", Replicas.engines()) + "; got " + SafeText.of(name));
+            throw new UsageException("unknown --engine: expected one of " + String.join(", ", Replicas.engines())
+                    + "; got " + SafeText.of(name));
         }
         return Optional.ofNullable(name);
     }

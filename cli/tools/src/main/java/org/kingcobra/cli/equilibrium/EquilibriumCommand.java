@@ -83,29 +83,30 @@ public final class EquilibriumCommand implements Callable<Integer> {
                 names = "--wants",
                 paramLabel = "K",
                 defaultValue = "10",
-                description = "goods that each buyer wants (default: 10)")
+                description = "the number of goods that each buyer wants (default: 10)")
         private int wants;
 
         @Option(
                 names = "--numbers",
                 paramLabel = "KIND",
                 defaultValue = "uniform",
-                description =
-                        "uniform (1 to 1e6, the default), ties (1 to 3), close (within 1e-9), scaled (1e-15 to 1e15)")
+                description = "the drawn numbers: uniform (1 to 1e6, the default), ties (1 to 3), close (within 1e-9), "
+                        + "scaled (1e-15 to 1e15)")
         private Distribution numbers;
 
         @Option(
                 names = "--seed",
                 paramLabel = "S",
                 defaultValue = "1",
-                description = "equal seeds draw equal markets (default: 1)")
+                description = "the random seed; equal seeds draw equal markets (default: 1)")
         private long seed;
 
         NamedMarket draw() throws UsageException {
             int each = Math.min(size, wants);
             if (each < 1 || (long) size * each > DRAWN_UTILITIES_MAX) {
-                throw new UsageException("expected positive --random and --wants with a product of at most "
-                        + DRAWN_UTILITIES_MAX + ", got " + size + " and " + wants);
+                throw new UsageException(
+                        "invalid --random or --wants: expected positive numbers with a product of at most "
+                                + DRAWN_UTILITIES_MAX + ", got " + size + " and " + wants);
             }
             Random random = new Random(seed);
             FisherMarket.Builder market = FisherMarket.builder(size, size);
@@ -131,10 +132,10 @@ public final class EquilibriumCommand implements Callable<Integer> {
     @ArgGroup(exclusive = false)
     private @Nullable RandomMarket random;
 
-    @Option(names = "--exact", description = "exact fractions; slower on large markets")
+    @Option(names = "--exact", description = "compute with exact fractions; slower on large markets")
     private boolean exact;
 
-    @Option(names = "--json", description = "one JSON object with all prices, utilities and purchases")
+    @Option(names = "--json", description = "print one JSON object with all prices, utilities and purchases")
     private boolean json;
 
     @Option(
@@ -143,7 +144,7 @@ public final class EquilibriumCommand implements Callable<Integer> {
             description = "a table's column with the names of the buyers")
     private Optional<String> buyerColumn = Optional.empty();
 
-    @Option(names = "--budget-column", paramLabel = "NAME", description = "a table's column with their money")
+    @Option(names = "--budget-column", paramLabel = "NAME", description = "a table's column with the buyers' budgets")
     private Optional<String> budgetColumn = Optional.empty();
 
     @Mixin
@@ -181,7 +182,9 @@ public final class EquilibriumCommand implements Callable<Integer> {
             return List.of(random.draw());
         }
         if (random != null || input == null) {
-            throw new UsageException("expected either --input FILE or --random N; try: kingcobra help equilibrium");
+            throw new UsageException(
+                    "exactly one source is needed: give either --input FILE or --random N; try: kingcobra help "
+                            + "equilibrium");
         }
         try (SourceFile file = SourceFile.open(input)) {
             boolean isJson = file.name().endsWith(".json") || file.firstLine().startsWith("{");
@@ -193,7 +196,7 @@ public final class EquilibriumCommand implements Callable<Integer> {
 
     private void checkNoTableOptions() throws UsageException {
         if (buyerColumn.isPresent() || budgetColumn.isPresent() || !tableOptions.areDefault()) {
-            throw new UsageException("expected a table after --input, beside --where and the other options for tables");
+            throw new UsageException("--where and the other table options need a table: name one with --input");
         }
     }
 

@@ -55,16 +55,16 @@ final class MarketTable {
         budgetColumn = budgetName.isPresent()
                 ? table.column(budgetName.get())
                 : named(BUDGETS)
-                        .orElseThrow(() ->
-                                new UsageException("expected --budget-column NAME for the money of each buyer, one of "
+                        .orElseThrow(() -> new UsageException(
+                                "the buyers' budgets were not found: give --budget-column NAME, one of "
                                         + Table.listed(table.header())));
         Optional<Integer> utility = named("utility|valuation|value");
         goodColumn = named("good|item|product").filter(column -> utility.isPresent());
         supplyColumn = named(SUPPLY);
         if (goodColumn.isPresent() ? buyerColumn.isEmpty() : supplyColumn.isPresent()) {
             throw new UsageException(
-                    "expected the columns buyer, good, utility, budget and optionally supply, or a column"
-                            + " for each good and optionally a row supply; see --buyer-column");
+                    "the layout is unknown: expected the columns buyer, good, utility, budget and optionally "
+                            + "supply, or a column for each good and optionally a row supply; see --buyer-column");
         }
         utilityColumns = goodColumn.isPresent()
                 ? List.of(utility.orElseThrow())
@@ -126,7 +126,9 @@ final class MarketTable {
             }
         });
         try {
-            checkArgument(!buyers.isEmpty() && !goods.isEmpty(), "expected at least one buyer and one good");
+            checkArgument(
+                    !buyers.isEmpty() && !goods.isEmpty(),
+                    "the market is empty: expected at least one buyer and one good");
             FisherMarket.Builder market = FisherMarket.builder(buyers.size(), goods.size());
             budgets.forEach(market::budget);
             supplies.forEach(market::supply);

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 record AmountScale(int decimals, boolean isRounding) {
     static final int DECIMALS_MAX = 30;
 
-    /** A sum of so many digits is exact in the doubles of programs that read our JSON. */
+    /** A sum with this number of digits is exact in the doubles of programs that read our JSON. */
     private static final int ROUNDED_DIGITS = 15;
 
     private static final int DOUBLE_DIGITS = 16;
@@ -46,7 +46,7 @@ record AmountScale(int decimals, boolean isRounding) {
         return change.compareTo(amount.abs()) < 0 ? meant : amount;
     }
 
-    /** @throws IllegalArgumentException if the positive amount is no whole number of units below 2^63 */
+    /** @throws IllegalArgumentException if the positive amount is not a whole number of units below 2^63 */
     long units(BigDecimal amount) {
         BigDecimal units = amount.movePointRight(decimals);
         if (units.scale() > 0 && units.stripTrailingZeros().scale() > 0) {

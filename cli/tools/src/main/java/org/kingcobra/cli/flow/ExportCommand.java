@@ -50,7 +50,7 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--output",
             required = true,
             paramLabel = "FOLDER",
-            description = "where the tables hops and edges go; no file is replaced")
+            description = "the output folder for the tables hops and edges; existing files are never replaced")
     private Path output;
 
     @Option(names = "--format", paramLabel = "NAME", description = "parquet (default) or csv")

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "flow",
-        description = "Shows who paid whom: hubs, cuts, cycles, inequality and hidden money.",
+        description = "Analyses payments: hubs, cuts, cycles, inequality and hidden money.",
         footer = "%nTry: kingcobra flow --sample --html report.html",
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -67,7 +67,7 @@ public final class FlowCommand implements Callable<Integer> {
             arity = "2",
             hideParamSyntax = true,
             paramLabel = "SOURCE SINK",
-            description = "the maximum flow and the minimum cuts between two parties")
+            description = "compute the maximum flow and the minimum cuts between two parties")
     private List<String> ends = new ArrayList<>();
 
     @Option(
@@ -76,7 +76,7 @@ public final class FlowCommand implements Callable<Integer> {
             hideParamSyntax = true,
             paramLabel = "K,L",
             defaultValue = "1,1",
-            description = "the least payers and payees in the D-core (default: 1,1)")
+            description = "the minimum numbers of payers and payees in the D-core (default: 1,1)")
     private int[] degrees;
 
     @Option(names = "--tax-hub", paramLabel = "PARTY", description = "audit colored money: the party that collects tax")
@@ -88,7 +88,7 @@ public final class FlowCommand implements Callable<Integer> {
     @Option(
             names = "--exempt",
             paramLabel = "PARTY",
-            description = "left out of tax, anomalies and redistribution, like a ledger's mint; repeatable")
+            description = "a party to leave out of tax, anomalies and redistribution, like a ledger's mint; repeatable")
     private List<String> exemptNames = new ArrayList<>();
 
     @Option(
@@ -114,7 +114,7 @@ public final class FlowCommand implements Callable<Integer> {
     @Option(names = "--svg", paramLabel = "FOLDER", description = "write each picture as an SVG file")
     private Optional<Path> svg = Optional.empty();
 
-    @Option(names = "--json", description = "one JSON object with all rows")
+    @Option(names = "--json", description = "print one JSON object with all rows")
     private boolean json;
 
     private final TrailAudit<String> trails = new TrailAudit<>();
@@ -144,12 +144,14 @@ public final class FlowCommand implements Callable<Integer> {
     }
 
     private void checkOptions() throws UsageException, IOException {
-        checkArgument(hub.isPresent() == rate.isPresent(), "expected --tax-hub and --tax-rate together");
+        checkArgument(
+                hub.isPresent() == rate.isPresent(),
+                "the tax audit is incomplete: give --tax-hub and --tax-rate together");
         rate.ifPresent(given -> checkArgument(
                 given.scale() >= 0 && given.scale() <= 18 && Rational.of(given).isProbability(),
-                "expected a --tax-rate from 0 to 1 with at most 18 decimals, got %s",
+                "invalid --tax-rate: expected a number from 0 to 1 with at most 18 decimals, got %s",
                 given));
-        checkArgument(ends.size() <= 2, "expected --max-flow once");
+        checkArgument(ends.size() <= 2, "--max-flow is repeated: give it once");
         checkArgument(degrees.length == 2, "expected --d-core K,L");
         checkArgument(policy.length == 0 || policy.length == 3, "expected --redistribute LINE,FLOOR,BUDGET");
         if (svg.isPresent()) {
@@ -171,7 +173,7 @@ public final class FlowCommand implements Callable<Integer> {
         if (from.isEmpty() && until.isEmpty() && window.isEmpty()) {
             input.ignoreTimes();
         }
-        checkArgument(first <= last, "expected --from before --until");
+        checkArgument(first <= last, "the time range is empty: give --from before --until");
         MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
         input.read(row -> {
             row.trace().ifPresent(trace -> {
@@ -190,7 +192,7 @@ public final class FlowCommand implements Callable<Integer> {
         checkArgument(
                 policy.length == 0
                         || input.table().filter(PaymentTable::isUnitChosenHere).isEmpty(),
-                "expected --decimals beside --redistribute, whose numbers are in the unit of the results");
+                "the numbers of --redistribute have no unit: add --decimals");
         return graph.build();
     }
 
@@ -199,7 +201,7 @@ public final class FlowCommand implements Callable<Integer> {
         return PaymentTimes.date(text)
                 .or(() -> Optional.ofNullable(Longs.tryParse(text)))
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "expected a whole number or an ISO 8601 date as time, got " + SafeText.of(text)));
+                        "invalid time: expected a whole number or an ISO 8601 date, got " + SafeText.of(text)));
     }
 
     /** A date would lie after all hops and steps, and a year such as 2026 before all dates. */
@@ -207,13 +209,13 @@ public final class FlowCommand implements Callable<Integer> {
         if (input.table().filter(PaymentTable::hasDates).isPresent()) {
             checkArgument(
                     !bound.matches("[1-9]\\d{0,7}"),
-                    "expected a date such as 2026-01-31 after --from and --until, since the table has dates, got %s",
+                    "the table has dates, and %s is not one: give a date such as 2026-01-31 after --from and --until",
                     bound);
         } else {
             checkArgument(
                     Longs.tryParse(bound) != null,
-                    "expected a whole number after --from and --until, since the input has no dates, got %s;"
-                            + " for a table, see --columns time=NAME and --time-unit",
+                    "the input has no dates, so %s is invalid: give a whole number after --from and --until; "
+                            + "for a table, see --columns time=NAME and --time-unit",
                     bound);
         }
     }
@@ -264,7 +266,7 @@ public final class FlowCommand implements Callable<Integer> {
                         .toList();
         checkArgument(
                 matches.size() == 1,
-                "expected one party named %s, found %s; choose from %s",
+                "unknown or ambiguous party: expected one party named %s, found %s; choose from %s",
                 SafeText.of(name),
                 matches.size(),
                 HtmlReport.cell(matches.isEmpty() ? graph.parties() : matches));

@@ -96,7 +96,7 @@ final class FlowReport {
         return value.toDecimal(MathContext.DECIMAL128).setScale(4, RoundingMode.HALF_EVEN);
     }
 
-    /** For amounts times a decimal rate, which have an end. */
+    /** For products of an amount and a decimal rate, whose decimal expansion is finite. */
     private static BigDecimal exact(Rational value) {
         return value.toDecimal(MathContext.UNLIMITED);
     }

@@ -196,8 +196,9 @@ final class PaymentColumns {
                             .toJavaUtil();
             String name = entry.substring(equals + 1);
             if (role.isEmpty() || roles.containsKey(role.get())) {
-                throw new UsageException("expected --columns PAYER,PAYEE[,AMOUNT[,TIME]], or ROLE=NAME once for any of "
-                        + Stream.of(Role.values()).map(Role::word).toList() + ", got " + SafeText.of(entry));
+                throw new UsageException(
+                        "invalid --columns: expected PAYER,PAYEE[,AMOUNT[,TIME]], or ROLE=NAME once for any of "
+                                + Stream.of(Role.values()).map(Role::word).toList() + ", got " + SafeText.of(entry));
             }
             roles.put(role.get(), name.isEmpty() ? List.of() : List.of(table.column(name)));
         }
@@ -205,7 +206,7 @@ final class PaymentColumns {
             POSITIONS.forEach(role -> roles.putIfAbsent(role, List.of()));
         }
         if (Set.copyOf(used()).size() < used().size()) {
-            throw new UsageException("expected a different column for each role in --columns");
+            throw new UsageException("one column has two roles: give a different column for each role in --columns");
         }
     }
 
@@ -215,7 +216,8 @@ final class PaymentColumns {
             return;
         }
         if (candidates.size() > 1) {
-            throw new UsageException("expected --columns " + role.word() + "=NAME, one of " + table.names(candidates));
+            throw new UsageException("a column is ambiguous: give --columns " + role.word() + "=NAME, one of "
+                    + table.names(candidates));
         }
         roles.put(role, candidates);
     }
@@ -239,7 +241,7 @@ final class PaymentColumns {
             guess(Role.COUNTERPARTY, named(name));
         }
         if (!isStatement() || has(Role.PAYER) || has(Role.PAYEE)) {
-            throw new UsageException("expected columns for payer and payee, found " + Table.listed(table.header())
+            throw new UsageException("no columns for payer and payee were found among " + Table.listed(table.header())
                     + ": name them with --columns PAYER,PAYEE[,AMOUNT[,TIME]],"
                     + " or with --columns counterparty=NAME for the statement of one account."
                     + " If these are not the names, give --header-line");
@@ -254,7 +256,7 @@ final class PaymentColumns {
                 .anyMatch(text -> text.matches("(?i).*\\b(undirected|sym|symmetric|bip)\\b.*"));
         if (isGuessing && isUndirected) {
             throw new UsageException(
-                    "expected a directed graph, and " + table.name()
+                    "the graph is not directed: " + table.name()
                             + " says that it is undirected or bipartite: --columns 1,2[,AMOUNT] takes each edge from left to right");
         }
         for (String form : PARTY_FORMS) {
@@ -323,7 +325,8 @@ final class PaymentColumns {
             guess(Role.CREDIT, amounts(CREDITS));
         }
         if (has(Role.DEBIT) != has(Role.CREDIT) || (has(Role.DEBIT) && has(Role.AMOUNT))) {
-            throw new UsageException("expected --columns amount=NAME, or else debit=NAME,credit=NAME");
+            throw new UsageException(
+                    "the amount columns conflict: give --columns amount=NAME, or else debit=NAME,credit=NAME");
         }
         for (String name : has(Role.DEBIT) ? List.<String>of() : AMOUNTS) {
             guess(
@@ -335,7 +338,7 @@ final class PaymentColumns {
         }
         List<Integer> numbers = free(this::mayBeAmount);
         if (amounts().isEmpty() && (isStatement() || (!isGiven(Role.AMOUNT) && !numbers.isEmpty()))) {
-            throw new UsageException("expected --columns amount=NAME"
+            throw new UsageException("the amount column is unclear: give --columns amount=NAME"
                     + (numbers.isEmpty() ? "" : ", one of " + table.names(numbers))
                     + (isStatement() ? "" : "; --columns amount= counts each row as 1"));
         }
@@ -392,9 +395,9 @@ final class PaymentColumns {
                 isSigned |= amount.get().isNegative();
             }
         }
-        boolean isTelling = directions.size() == 2
+        boolean showsDirection = directions.size() == 2
                 || (directions.size() == 1 && names.get(column).matches(DIRECTIONS));
-        return isTelling && (!isSigned || agreements.size() == 1);
+        return showsDirection && (!isSigned || agreements.size() == 1);
     }
 
     private List<String> cells(int column) {

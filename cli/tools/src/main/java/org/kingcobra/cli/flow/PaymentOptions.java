@@ -49,7 +49,7 @@ final class PaymentOptions {
     @Option(
             names = "--decimals",
             paramLabel = "N",
-            description = "with 2, all results are in cents (default: as many as the amounts have)")
+            description = "the decimals of the results' unit; 2 means cents (default: as many as the amounts have)")
     Optional<Integer> decimals = Optional.empty();
 
     @Option(names = "--round", description = "round amounts that have more decimals than --decimals")

@@ -11,7 +11,7 @@ import org.kingcobra.mac.HopReader.CoinMove;
  * @param time a hop number, a file's own time, or a row number from 0
  */
 record PaymentRow(long time, String payer, String payee, long amount, long payments, Optional<Trace> trace) {
-    /** What only a ledger knows. */
+    /** The fields that only a ledger's hops have. */
     record Trace(long batch, long coin, long position, String kind) {}
 
     static PaymentRow of(CoinMove move, Function<ClientId, String> name) {

@@ -55,7 +55,7 @@ final class PaymentSource {
             description = "a group's folder, an export's folder, or a CSV, Parquet or HyperLedger text file")
     private Optional<Path> input = Optional.empty();
 
-    @Option(names = "--sample", description = "play a small town's economy on a group of four")
+    @Option(names = "--sample", description = "simulate a small town's economy on a group of four")
     boolean isSample;
 
     @Option(names = "--seed", paramLabel = "S", description = "the seed of the sample (default: 1)")
@@ -110,13 +110,14 @@ final class PaymentSource {
 
     /** Streams all payments. An {@link IllegalArgumentException} of the consumer ends the reading. */
     void read(Consumer<PaymentRow> consumer) throws UsageException {
-        checkArgument(isSample == input.isEmpty(), "expected either --input PATH or --sample");
+        checkArgument(
+                isSample == input.isEmpty(), "exactly one source is needed: give either --input PATH or --sample");
         checkArgument(
                 Math.abs((long) options.decimals.orElse(0)) <= AmountScale.DECIMALS_MAX,
-                "expected --decimals from -%s to %s",
+                "invalid --decimals: expected -%s to %s",
                 AmountScale.DECIMALS_MAX,
                 AmountScale.DECIMALS_MAX);
-        checkArgument(!options.isRounding || options.decimals.isPresent(), "expected --decimals beside --round");
+        checkArgument(!options.isRounding || options.decimals.isPresent(), "--round needs a precision: add --decimals");
         Map<String, String> names = namesFile.isPresent() ? SideTables.names(namesFile.get()) : Map.of();
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         Consumer<PaymentRow> named = row -> {
@@ -142,7 +143,7 @@ final class PaymentSource {
         }
         checkArgument(
                 table.isPresent() || options.areDefault(),
-                "expected a table beside --where, --columns and the other options for tables: export the ledger first");
+                "--where, --columns and the other table options need a table: export the ledger first");
         if (warnings > WARNINGS_MAX) {
             spec.commandLine().getErr().println("kingcobra: " + warnings + " rows were left out in all");
         }
@@ -207,7 +208,7 @@ final class PaymentSource {
                         .findFirst())
                 .orElse(StandardServices.ledgerOf(group.group()).orElse(null));
         if (ledger == null) {
-            throw new IOException("expected a group with a ledger");
+            throw new IOException("the group has no ledger");
         }
         BatchExecutor host =
                 (all.isPresent() ? group.restore(all.get()) : group.restoreCheckpoint(List.of(ledger))).host();

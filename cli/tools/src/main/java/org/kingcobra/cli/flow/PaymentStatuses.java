@@ -12,8 +12,8 @@ import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
 
 /**
- * Tells payments that failed from those that were made.
- * The user decides about any other status, such as pending, and about types of rows whose direction is open.
+ * Distinguishes failed payments from completed ones. The user decides about any other status, such as pending, and
+ * about types of rows whose direction is ambiguous.
  */
 final class PaymentStatuses {
     private static final String MADE =
@@ -79,7 +79,7 @@ final class PaymentStatuses {
         }
     }
 
-    /** A column that {@code --where} chooses by is the user's decision. */
+    /** If {@code --where} filters a column, the user has already decided about its values. */
     private void add(List<Integer> columns, String made, String failed) {
         columns.stream()
                 .filter(column -> !table.isFiltered(column))
@@ -119,7 +119,7 @@ final class PaymentStatuses {
             int column = open.get().column();
             String cell = row.cell(column);
             throw new UsageException(table.name() + ":" + row.line()
-                    + ": expected a row that says whether and which way money moved, got "
+                    + ": it is unclear whether and which way money moved in a row with "
                     + SafeText.of(cell) + ": " + table.whereOption(column, "!=", cell) + " leaves such rows out, and "
                     + table.whereOption(column, "=", "*") + " counts all rows");
         }

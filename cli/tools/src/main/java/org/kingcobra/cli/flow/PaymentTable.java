@@ -117,7 +117,7 @@ final class PaymentTable {
      * Reads the table once.
      *
      * @param needsTimes whether times change the answer
-     * @throws UsageException if something that changes the answer is open
+     * @throws UsageException if an ambiguity could change the answer
      */
     PaymentTable(Table table, PaymentOptions options, boolean needsTimes) throws UsageException {
         this.table = table;
@@ -218,7 +218,7 @@ final class PaymentTable {
     private void checkCurrency() throws UsageException {
         for (Map.Entry<Integer, Set<String>> column : currencies.entrySet()) {
             if (column.getValue().size() > 1) {
-                throw new UsageException("expected one currency, got " + Table.quoted(column.getValue()) + " in "
+                throw new UsageException("there are several currencies: " + Table.quoted(column.getValue()) + " in "
                         + table.names(List.of(column.getKey())) + ": choose one, as with "
                         + table.whereOption(
                                 column.getKey(),
@@ -230,7 +230,7 @@ final class PaymentTable {
         if (symbols.size() > 1) {
             String symbol =
                     symbols.stream().filter(some -> !some.isEmpty()).findFirst().orElseThrow();
-            throw new UsageException("expected one currency, got " + Table.quoted(symbols) + " in "
+            throw new UsageException("there are several currencies: " + Table.quoted(symbols) + " in "
                     + table.names(amountColumns) + ": choose one, as with "
                     + table.whereOption(amountColumns.get(0), "=", "*" + symbol + "*")
                     + (symbols.contains("")
@@ -242,14 +242,14 @@ final class PaymentTable {
                         .distinct()
                         .count()
                 > 1) {
-            throw new UsageException("expected one currency in " + table.names(amountColumns)
+            throw new UsageException("there are several currencies in " + table.names(amountColumns)
                     + ": choose a column with --columns amount=NAME");
         }
     }
 
     private void checkRows() throws UsageException {
         if (rows == 0 && table.isFiltered()) {
-            throw new UsageException("expected a row that meets --where, found none in " + table.name());
+            throw new UsageException("no row meets --where in " + table.name());
         }
         if (!columns.isStatement()) {
             return;
@@ -258,14 +258,15 @@ final class PaymentTable {
         boolean isCurrentAccount = tally.negatives > 0
                 && !columns.named(".*\\b(balance|saldo|iban|bic)\\b.*").isEmpty();
         if (options.outgoing.isEmpty() && tally.surplus(Side.UNSTATED) > 0 && !isCurrentAccount) {
-            throw new UsageException("expected --outgoing negative or positive: " + table.name()
-                    + " reads as the statement of one account, and most of its amounts are positive. They are income on a"
-                    + " bank account, and spending on some credit cards. If it names payer and payee, give --columns");
+            throw new UsageException("the sign of outgoing money is unclear: " + table.name()
+                    + " reads as the statement of one account, and most of its amounts are positive. They are "
+                    + "income on a bank account, and spending on some credit cards. Give --outgoing negative or "
+                    + "positive, or --columns if it names payer and payee");
         }
         Optional<String> both =
                 accounts.stream().filter(counterparties::contains).sorted().findFirst();
         if (both.isPresent() && accounts.size() > 1 && !table.isFiltered()) {
-            throw new UsageException("expected each payment once, but " + SafeText.of(both.get())
+            throw new UsageException("payments may appear twice, because " + SafeText.of(both.get())
                     + " is an account and a counterparty: choose one side of each payment, or one account, as with "
                     + table.whereOption(columns.get(Role.ACCOUNT), "=", both.get()));
         }
@@ -413,7 +414,7 @@ final class PaymentTable {
         }
         checkArgument(
                 negative.isPresent(),
-                "expected a positive amount, got %s: say what it means with --negative reverse, absolute or skip",
+                "expected a positive amount, got %s: choose its meaning with --negative reverse, absolute or skip",
                 amount.value());
         return switch (negative.get()) {
             case REVERSE -> -1;

@@ -29,7 +29,7 @@ record PaymentTimes(
     private static final Pattern COMPACT_DATE =
             Pattern.compile("((?:19|20)\\d\\d)(0[1-9]|1[0-2])([0-3]\\d)(?:T?(\\d\\d)(\\d\\d)(\\d\\d))?");
 
-    /** Times since 1970 have so many digits in seconds from 2001 on, and three more in each finer unit. */
+    /** Since 2001, a time in seconds since 1970 has this number of digits. Each finer unit adds three. */
     private static final int SECONDS_DIGITS = 10;
 
     /**

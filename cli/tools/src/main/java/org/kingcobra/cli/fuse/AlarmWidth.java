@@ -57,11 +57,11 @@ final class AlarmWidth implements RoundReader.Sink {
             return;
         }
         List<Quorum> quorums = quorums(readings);
-        for (int place = 0; place < round.sensors().size(); place++) {
-            if (!round.given().get(place).isEmpty()) {
+        for (int position = 0; position < round.sensors().size(); position++) {
+            if (!round.given().get(position).isEmpty()) {
                 observe(
-                        round.sensors().get(place),
-                        widthMissing(round.given().get(place).get(0), quorums));
+                        round.sensors().get(position),
+                        widthMissing(round.given().get(position).get(0), quorums));
             }
         }
     }

@@ -44,7 +44,7 @@ final class ColumnGuess {
     private static final List<String> VALUES = List.of("value", "_value", "state", "mean");
     private static final List<String> ENDS = List.of("lo", "hi");
 
-    /** Columns of numbers that count rows and measure nothing. */
+    /** Numeric columns that number the rows and hold no measurement. */
     private static final List<String> COUNTERS = List.of(
             "",
             "id",
@@ -62,7 +62,7 @@ final class ColumnGuess {
             "unnamed: 0",
             "__index_level_0__");
 
-    /** Columns that say what a value measures. */
+    /** Columns that name the measured quantity. */
     private static final List<String> QUANTITIES = List.of(
             "unit",
             "units",
@@ -95,12 +95,12 @@ final class ColumnGuess {
         return guess.values(round, sensor, values);
     }
 
-    /** Whether a column is usually called so that holds times. */
+    /** Whether this is a usual name for a column of times. */
     static boolean isForTimes(String name) {
         return TIMES.contains(name.toLowerCase(Locale.ROOT));
     }
 
-    /** The columns that name the quantity or its unit, except those that the user has chosen by. */
+    /** The columns that name the quantity or its unit, except those that the user filters by. */
     static List<Integer> quantities(Table table, ReadingColumns columns) {
         ColumnGuess guess = new ColumnGuess(table);
         return guess.those(column ->
@@ -155,20 +155,20 @@ final class ColumnGuess {
         if (wanted.stream().anyMatch(taken::contains)
                 || sensor.filter(round::contains).isPresent()
                 || wanted.stream().distinct().count() < wanted.size()) {
-            throw new UsageException("expected different columns for round, sensor and value");
+            throw new UsageException("one column has two roles: give different columns for round, sensor and value");
         }
         List<Integer> numbers = those(CellKind.NUMBERS);
         numbers.removeIf(column -> taken.contains(column) || isOneOf(COUNTERS, column));
         if (sensor.isEmpty()) {
             List<Integer> columns = wanted.isEmpty() ? ofUsualUnit(numbers) : wanted;
             if (columns.size() < 2) {
-                throw new UsageException("expected readings of several sensors, got values in " + table.names(columns)
-                        + " alone: put the files of the sensors together");
+                throw new UsageException("there is only one sensor, with values in " + table.names(columns)
+                        + ": merge the files of several sensors");
             }
             return new ReadingColumns(round, sensor, columns, false);
         }
         if (wanted.size() > 1) {
-            throw new UsageException("expected --value-column once beside --sensor-column");
+            throw new UsageException("--sensor-column allows one column of values: give --value-column once");
         }
         if (wanted.isEmpty() && table.header().containsAll(ENDS)) {
             return new ReadingColumns(round, sensor, columns(ENDS), true);
@@ -179,8 +179,8 @@ final class ColumnGuess {
                 .or(() -> named(VALUES, isFree))
                 .or(() -> only(numbers))
                 .or(() -> only(those(isFree)))
-                .orElseThrow(() -> missing(
-                        "--value-column", "the values (again for another, if each sensor has its column)", numbers));
+                .orElseThrow(() ->
+                        missing("--value-column", "the values (repeat it if each sensor has its own column)", numbers));
         return new ReadingColumns(round, sensor, List.of(value), false);
     }
 
@@ -197,7 +197,7 @@ final class ColumnGuess {
         return byUnit.values().stream().findFirst().orElse(numbers);
     }
 
-    /** Whether it says the same in every row, as what is measured and where it is kept do. */
+    /** Whether the column has the same value in every row, as a quantity's name or a location has. */
     private boolean isConstant(int column) {
         List<String> cells = table.sample(column);
         return cells.stream().distinct().count() == 1 && cells.size() > 1;
@@ -216,7 +216,7 @@ final class ColumnGuess {
                 IntStream.range(0, table.header().size()).boxed().filter(test).toList());
     }
 
-    /** The column with the first of these names that there is, in any case of letters. */
+    /** The column with the first of these names that exists, ignoring case. */
     private Optional<Integer> named(List<String> names, Predicate<Integer> isFree) {
         return names.stream()
                 .flatMap(name -> those(isFree).stream().filter(column -> isOneOf(List.of(name), column)))
@@ -228,7 +228,7 @@ final class ColumnGuess {
     }
 
     private UsageException missing(String option, String what, List<Integer> candidates) {
-        return new UsageException("expected " + option + " NAME for " + what + ", one of "
+        return new UsageException("a column is unclear: give " + option + " NAME for " + what + ", one of "
                 + Table.listed(candidates.stream().map(table.header()::get).toList()));
     }
 }

@@ -12,7 +12,10 @@ import org.kingcobra.cli.UsageException;
  * Each may also be a true reading, so it is suspected only if no other reading of the file is near it.
  */
 final class ErrorCodes {
-    /** Those of the DS18B20 and its drivers, absolute zero, the limits of 16 bits, and the nines of loggers and archives. */
+    /**
+     * The codes of the DS18B20 and its drivers, absolute zero, the limits of 16 bits, and the nines of loggers and
+     * archives.
+     */
     private static final List<BigDecimal> CODES = Stream.of(
                     ("-127 85 -196.6 185 -273.15 -32768 -32767 32767 65535 -3276.8 3276.7"
                                     + " 6553.5 -327.68 327.67 655.35 -99 -99.9 -99.99 -999 -999.9 -999.99 -6999 -7999 -9999 -9999.9"
@@ -62,8 +65,8 @@ final class ErrorCodes {
                 .mapToObj(i -> seen[i])
                 .collect(Collectors.joining(","));
         if (!suspects.isEmpty()) {
-            throw new UsageException("expected readings, got usual error codes that are far from all other readings:"
-                    + " --missing=" + suspects + " leaves them out, and --valid=" + suspects + " fuses them");
+            throw new UsageException("some values are common error codes, far from all other readings: --missing="
+                    + suspects + " leaves them out, and --valid=" + suspects + " fuses them");
         }
     }
 }

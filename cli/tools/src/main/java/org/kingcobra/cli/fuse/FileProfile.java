@@ -16,20 +16,20 @@ import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.cli.fuse.ReadingsFile.Label;
 
 /**
- * What has to be known of a whole file before its first round can be fused: its sensors, how large and how fine its numbers are,
- * and whether its rounds are in order. Takes memory for each sensor, not for each line.
+ * The facts about a whole file that fusion needs before its first round: the sensors, the magnitude and precision of
+ * the numbers, and the order of the rounds. Memory grows with the sensors, not with the lines.
  */
 final class FileProfile implements ReadingsFile.Sink {
-    /** Malformed lines that are reported one by one. */
+    /** The number of malformed lines that are reported individually. */
     static final int REPORTED_MAX = 20;
 
-    /** A number next to nothing has so many digits; far from the ends of an int, for sums. */
+    /** The digit count of a number near zero. It is far from the limits of an int, so sums do not overflow. */
     private static final int NO_DIGITS = -1 << 20;
 
-    /** The width of an interval is printed to so many digits. */
+    /** The number of digits with which the width of an interval is printed. */
     private static final int WIDTH_DIGITS = 4;
 
-    /** An order in which rounds may come. Where one holds, the readings of a round stand together. */
+    /** A possible order of the rounds. In an ordered file, the readings of a round are adjacent. */
     enum Order {
         TIME,
         TIME_BACKWARDS,
@@ -55,7 +55,7 @@ final class FileProfile implements ReadingsFile.Sink {
         }
     }
 
-    /** What is known of one sensor. */
+    /** The statistics of one sensor. */
     private static final class Facts {
         private int digits = NO_DIGITS;
         private int widthDigits = -NO_DIGITS;
@@ -83,7 +83,7 @@ final class FileProfile implements ReadingsFile.Sink {
     private Optional<Object> firstRound = Optional.empty();
     private int decimals;
 
-    /** How many numbers other than 0 have so many decimals. */
+    /** For each count of decimals, how many non-zero numbers have it. */
     private final SortedMultiset<Integer> numbersByDecimals = TreeMultiset.create();
 
     private long readings;
@@ -99,18 +99,18 @@ final class FileProfile implements ReadingsFile.Sink {
 
     /** Reads the whole file once; each malformed line is reported as {@code FILE:LINE: expected ...}, up to a limit. */
     static FileProfile of(ReadingsFile file, Consumer<String> report) throws UsageException {
-        FileProfile survey = new FileProfile(file, report);
-        file.forEach(survey);
-        if (survey.malformed > REPORTED_MAX) {
-            report.accept(file.name() + ": " + (survey.malformed - REPORTED_MAX) + " more malformed lines");
+        FileProfile profile = new FileProfile(file, report);
+        file.forEach(profile);
+        if (profile.malformed > REPORTED_MAX) {
+            report.accept(file.name() + ": " + (profile.malformed - REPORTED_MAX) + " more malformed lines");
         }
-        if (survey.sensors.isEmpty()) {
-            throw new UsageException("expected at least one reading in " + file.name());
+        if (profile.sensors.isEmpty()) {
+            throw new UsageException("there is no reading in " + file.name());
         }
-        if (survey.errorCodes.isPresent()) {
-            survey.errorCodes.get().check();
+        if (profile.errorCodes.isPresent()) {
+            profile.errorCodes.get().check();
         }
-        return survey;
+        return profile;
     }
 
     @Override
@@ -147,7 +147,7 @@ final class FileProfile implements ReadingsFile.Sink {
         facts.lastEnds = ends;
     }
 
-    /** Digits before the decimal point; of a number below 0.1 less than none. */
+    /** The digits before the decimal point. The count is negative for a number below 0.1. */
     private static int digits(BigDecimal number) {
         return number.signum() == 0 ? NO_DIGITS : number.precision() - number.scale();
     }
@@ -189,19 +189,22 @@ final class FileProfile implements ReadingsFile.Sink {
         return malformed > 0;
     }
 
-    /** How many readings there are, those that are missing included. */
+    /** The number of readings, including missing ones. */
     long readings() {
         return readings;
     }
 
-    /** How long half of the sensors take at most from one reading to the next. */
+    /** The median over the sensors of the time between two readings. */
     long gapNanos() {
         long[] gaps =
                 sensors.values().stream().mapToLong(Facts::gapNanos).sorted().toArray();
         return gaps[gaps.length / 2];
     }
 
-    /** One unit of the last decimal that half of the numbers have: a smaller half-width would promise more than they say. */
+    /**
+     * One unit of the last decimal that half of the numbers have. A smaller half-width would claim more precision than
+     * they have.
+     */
     BigDecimal resolution() {
         int usual = numbersByDecimals.stream()
                 .skip(numbersByDecimals.size() / 2)
@@ -210,7 +213,7 @@ final class FileProfile implements ReadingsFile.Sink {
         return BigDecimal.valueOf(1, usual);
     }
 
-    /** Whether a second header shows that two files were put together. */
+    /** Whether a second header shows that two files were concatenated. */
     boolean isJoined() {
         return isJoined;
     }

@@ -15,9 +15,9 @@ import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.Interval;
 
-/** Counts how rounds end, and says what would let more of them fuse. Takes the same memory for any number of rounds. */
+/** Counts the outcomes of rounds, and advises how more of them could fuse. Memory does not grow with the rounds. */
 final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
-    /** Half-widths are told to so many digits, rounded up. */
+    /** The number of digits to which an advised half-width is rounded up. */
     private static final MathContext TOLD = new MathContext(3, RoundingMode.CEILING);
 
     private final FusionParameters parameters;
@@ -26,10 +26,13 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
     /** In units; 0 where the file has intervals. */
     private final long halfWidth;
 
-    /** How many rounds fuse from this half-width on; where the file has intervals, if each grows by so much on both sides. */
+    /**
+     * For each half-width, the number of rounds that need it to fuse. For a file of intervals, the key is the growth on
+     * both sides.
+     */
     private final Map<Long, Long> halfWidthsToFuse = new TreeMap<>();
 
-    /** The same until all intervals of a round meet, so that nobody is accused. */
+    /** The same count for the width at which all intervals of a round meet, so that no sensor is accused. */
     private final Map<Long, Long> halfWidthsToAgree = new TreeMap<>();
 
     private final Map<String, Long> accusations = new TreeMap<>();
@@ -64,15 +67,15 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
         OptionalLong missing = BrooksIyengar.widthMissing(round.parameters(parameters.tau()), readings);
         if (missing.isPresent()) {
             measured++;
-            halfWidthsToFuse.merge(told(missing.getAsLong()), 1L, Long::sum);
+            halfWidthsToFuse.merge(advisedHalfWidth(missing.getAsLong()), 1L, Long::sum);
             long highestLo = readings.stream().mapToLong(Interval::lo).max().orElseThrow();
             long lowestHi = readings.stream().mapToLong(Interval::hi).min().orElseThrow();
-            halfWidthsToAgree.merge(told(highestLo - lowestHi), 1L, Long::sum);
+            halfWidthsToAgree.merge(advisedHalfWidth(highestLo - lowestHi), 1L, Long::sum);
         }
     }
 
-    /** The half-width with which intervals have no width missing that are {@code widthMissing} too narrow now. */
-    private long told(long widthMissing) {
+    /** The half-width that is enough for intervals that are now {@code widthMissing} too narrow. */
+    private long advisedHalfWidth(long widthMissing) {
         long needed = Math.max(0, halfWidth - Math.floorDiv(-widthMissing, 2));
         return new BigDecimal(needed, TOLD).longValueExact();
     }
@@ -87,7 +90,7 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
         }
     }
 
-    /** Whether in most rounds so many sensors are silent that nothing can fuse. */
+    /** Whether most rounds have too many silent sensors to fuse. */
     boolean areSensorsApart() {
         return 2 * (measured + notUnique) < rounds;
     }
@@ -130,11 +133,13 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
      */
     Optional<String> alarmLine(AlarmWidth alarms, List<String> sensors, boolean areEnds) {
         return alarms.widest().map(widest -> {
-            BigDecimal needed = BigDecimal.valueOf(told(widest.widthMissing()), scale.decimals());
+            BigDecimal needed = BigDecimal.valueOf(advisedHalfWidth(widest.widthMissing()), scale.decimals());
             String width = plain(halfWidthToFuse().orElse(needed).max(needed));
-            return "for accusing, " + (areEnds ? "let every interval grow by at least " : "take at least --half-width ")
+            return "to avoid false accusations, "
+                    + (areEnds ? "let every interval grow by at least " : "take at least --half-width ")
                     + width + ": with less, " + Table.quoted(List.of(sensors.get(widest.sensor())))
-                    + " misses the others often enough for an alarm. If that sensor is faulty, leave it out and ask again";
+                    + " misses the others often enough for an alarm. If that sensor is faulty, leave it out and "
+                    + "run again";
         });
     }
 
@@ -143,17 +148,17 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
     }
 
     /**
-     * A line for each thing that keeps rounds from fusing.
+     * One line for each reason that keeps rounds from fusing.
      *
      * @param areEnds whether the file has intervals and not values
-     * @param together what brings sensors together that have readings at times of their own; mostly nothing
+     * @param together advice that aligns sensors which report at different times; usually empty
      */
     List<String> lines(boolean areEnds, String together) {
         List<String> lines = new ArrayList<>();
         if (notUnique > 0) {
             lines.add(notUnique + " of " + rounds + " labels stand for more than one round, the first " + firstNotUnique
-                    + ". Clocks were put back, labels are coarser than the readings, or files were put together."
-                    + " Nobody is accused; --repeated first, last or mean chooses a reading");
+                    + ". Clocks were put back, labels are coarser than the readings, or files were concatenated. "
+                    + "Nobody is accused; --repeated first, last or mean chooses a reading");
         }
         long silent = rounds - notUnique - measured;
         if (10 * silent > rounds) {

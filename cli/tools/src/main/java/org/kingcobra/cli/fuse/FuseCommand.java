@@ -25,26 +25,27 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "fuse",
-        description = "Fuses sensor readings round by round and names the sensors that lie.",
+        description = "Fuses sensor readings round by round and identifies the faulty sensors.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "The file is a table: a line for each reading with its round or time, its sensor and its value, or the ends lo and hi"
-                    + " of its interval; or a line for each round with a column for each sensor. Standard error says how it was"
-                    + " read. Without --half-width or --tau it proposes some that fit the file.",
+            "The file is a table: a line for each reading with its round or time, its sensor and its "
+                    + "value, or the ends lo and hi of its interval; or a line for each round with a column for "
+                    + "each sensor. Standard error says how it was read. Without --half-width or --tau it "
+                    + "proposes values that fit the file.",
             "",
             "How far the estimate can be from the truth, in half-widths of the widest honest reading:",
             "  BI_MIDPOINT      less than 2, and 1.7 with one faulty sensor of four; the published estimator",
             "  LENGTH_WEIGHTED  2",
-            "  BOUNDS_MIDPOINT  1; take it if a machine acts on the value",
+            "  BOUNDS_MIDPOINT  1; use it if a machine acts on the value",
             "  FTI_MIDPOINT     1",
             "  MEDIAN           1",
             "The truth is never outside lo and hi. All this holds while at most --tau sensors are faulty or silent.",
             "",
             "Without --local every sensor signs its own readings, which a group of four replicas orders and fuses.",
             "",
-            "Exit status: 0 whatever the outcomes, 1 after a malformed line or a label that stands for several rounds,"
-                    + " 2 for wrong usage, 3 if the group fails."
+            "Exit status: 0 for any outcomes, 1 after a malformed line or a label that stands for "
+                    + "several rounds, 2 for wrong usage, 3 if the group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class FuseCommand implements Callable<Integer> {
@@ -61,7 +62,7 @@ public final class FuseCommand implements Callable<Integer> {
             names = "--estimator",
             paramLabel = "NAME",
             defaultValue = "BI_MIDPOINT",
-            description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
+            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
     private Estimator estimator;
 
     @Option(
@@ -71,13 +72,13 @@ public final class FuseCommand implements Callable<Integer> {
                     + " (default: fixed, unless most rounds would have no answer)")
     private Optional<SensorRoster.Kind> roster = Optional.empty();
 
-    @Option(names = "--local", description = "fuse here, without a group")
+    @Option(names = "--local", description = "fuse in this process, without a group")
     private boolean local;
 
-    @Option(names = "--engine", paramLabel = "NAME", description = "which engine orders; default: smart")
+    @Option(names = "--engine", paramLabel = "NAME", description = "the ordering engine (default: smart)")
     private @Nullable String engine;
 
-    @Option(names = "--json", description = "one JSON object a round")
+    @Option(names = "--json", description = "print one JSON object for each round")
     private boolean json;
 
     @Mixin
@@ -86,25 +87,25 @@ public final class FuseCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException {
         if (tau != null && tau < 0) {
-            throw new UsageException("expected --tau of at least 0, got " + tau);
+            throw new UsageException("invalid --tau: expected at least 0, got " + tau);
         }
         if (local && engine != null) {
-            throw new UsageException("expected no --engine with --local, which starts no group");
+            throw new UsageException("--local starts no group: remove --engine");
         }
         Optional<String> wantedEngine = Engines.wanted(engine);
         PrintWriter err = spec.commandLine().getErr();
         try (Table table = options.open(input, new ProgressPrinter(err))) {
             ReadingsFile file = new ReadingsFile(table, options.wanted());
             say("read as: " + file.description());
-            FileProfile survey = FileProfile.of(file, err::println);
-            if (!survey.silent().isEmpty()) {
-                say("no readings of " + Table.quoted(survey.silent())
+            FileProfile profile = FileProfile.of(file, err::println);
+            if (!profile.silent().isEmpty()) {
+                say("no readings of " + Table.quoted(profile.silent())
                         + ", which counts as silent in every round; --where leaves it out");
             }
             if (tau == null || file.lacksHalfWidth()) {
-                throw new UsageException(missingOptions(file, survey));
+                throw new UsageException(missingOptions(file, profile));
             }
-            return fuse(file, survey, parameters(survey, tau), wantedEngine);
+            return fuse(file, profile, parameters(profile, tau), wantedEngine);
         }
     }
 
@@ -112,18 +113,18 @@ public final class FuseCommand implements Callable<Integer> {
         spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
     }
 
-    private FusionParameters parameters(FileProfile survey, int faulty) throws UsageException {
-        int sensors = survey.sensors().size();
+    private FusionParameters parameters(FileProfile profile, int faulty) throws UsageException {
+        int sensors = profile.sensors().size();
         if (FusionParameters.check(sensors, faulty) != FusionParameters.Status.LEGAL) {
-            throw new UsageException(
-                    "expected 2*tau < N, got tau " + faulty + " and N " + sensors + " sensors in " + input);
+            throw new UsageException("--tau is too large: expected 2*tau < N, got tau " + faulty + " and N " + sensors
+                    + " sensors in " + input);
         }
         return new FusionParameters(sensors, faulty);
     }
 
-    private int fuse(ReadingsFile file, FileProfile survey, FusionParameters parameters, Optional<String> wantedEngine)
+    private int fuse(ReadingsFile file, FileProfile profile, FusionParameters parameters, Optional<String> wantedEngine)
             throws UsageException {
-        UnitScale scale = survey.scale(parameters.tau());
+        UnitScale scale = profile.scale(parameters.tau());
         FuseAdvice advice = new FuseAdvice(parameters, scale, file.halfWidth());
         AlarmWidth alarms = new AlarmWidth(parameters.tau());
         FusedRowPrinter printer = new FusedRowPrinter(spec.commandLine().getOut(), scale, json);
@@ -132,34 +133,35 @@ public final class FuseCommand implements Callable<Integer> {
             advice.row(row);
         };
         RoundReader.Rounds reader =
-                new RoundReader(file, survey, options.rules(), parameters.tau(), scale).rounds(roster, this::say);
+                new RoundReader(file, profile, options.rules(), parameters.tau(), scale).rounds(roster, this::say);
         RoundReader.Rounds rounds = fusion -> reader.forEach(round -> {
             advice.round(round);
             alarms.round(round);
             fusion.round(round);
         });
         if (local) {
-            rounds.forEach(new LocalFusion(parameters, estimator, survey.sensors(), rows));
+            rounds.forEach(new LocalFusion(parameters, estimator, profile.sensors(), rows));
         } else {
-            GroupFusion.fuse(new GroupFusion.Task(parameters, estimator, survey.sensors(), rows), wantedEngine, rounds);
+            GroupFusion.fuse(
+                    new GroupFusion.Task(parameters, estimator, profile.sensors(), rows), wantedEngine, rounds);
         }
         String together = options.rules().isByInterval()
                 ? ": take longer ones, or add --hold 1h if the file holds only changes"
-                : new DryRun(file, survey, parameters, options.rules(), roster)
+                : new DryRun(file, profile, parameters, options.rules(), roster)
                         .interval(advice)
                         .map(length -> "; they report at times of their own: add --every " + length)
                         .orElse("");
         advice.lines(file.areEnds(), together).forEach(this::say);
-        advice.alarmLine(alarms, survey.sensors(), file.areEnds()).ifPresent(this::say);
-        return survey.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
+        advice.alarmLine(alarms, profile.sensors(), file.areEnds()).ifPresent(this::say);
+        return profile.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
     }
 
-    /** What is missing, and options that fit the file. */
-    private String missingOptions(ReadingsFile file, FileProfile survey) throws UsageException {
-        int sensors = survey.sensors().size();
+    /** The error for missing options, with values that fit the file. */
+    private String missingOptions(ReadingsFile file, FileProfile profile) throws UsageException {
+        int sensors = profile.sensors().size();
         int usual = sensors > 3 ? (sensors - 1) / 3 : (sensors - 1) / 2;
-        FusionParameters parameters = parameters(survey, tau == null ? usual : tau);
-        DryRun trial = new DryRun(file, survey, parameters, options.rules(), roster);
+        FusionParameters parameters = parameters(profile, tau == null ? usual : tau);
+        DryRun trial = new DryRun(file, profile, parameters, options.rules(), roster);
         List<String> missing = new ArrayList<>();
         List<String> fitting = new ArrayList<>();
         if (tau == null) {
@@ -173,10 +175,11 @@ public final class FuseCommand implements Callable<Integer> {
             fitting.add("--half-width "
                     + trial.halfWidth(interval).map(FuseAdvice::plain).orElse("W"));
         }
-        return "expected " + String.join(", and ", missing) + "; to begin with, try " + String.join(" ", fitting);
+        return "an option is missing: expected " + String.join(", and ", missing) + "; to begin with, try "
+                + String.join(" ", fitting);
     }
 
-    /** Fuses a file's rounds here, without a group. */
+    /** Fuses a file's rounds in this process, without a group. */
     static final class LocalFusion implements RoundReader.Sink {
         private final FusionParameters parameters;
         private final Estimator estimator;

@@ -16,7 +16,7 @@ record FusedRow(String round, Optional<FusionResult> result, List<String> accuse
     /** The outcome of a round that was not fused because its label stands for more than one. */
     static final String LABEL_NOT_UNIQUE = "LABEL_NOT_UNIQUE";
 
-    /** Takes rows in the order of their rounds. */
+    /** Receives rows in the order of their rounds. */
     interface Sink {
         void row(FusedRow row);
     }

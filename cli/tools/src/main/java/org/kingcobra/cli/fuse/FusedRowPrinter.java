@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.kingcobra.fusion.FusionResult.Fused;
 
 /**
- * Prints fused rounds as they come: CSV, or one JSON object a round. Lines end with a line feed on every system. Bounds are rounded
- * outward, so that they hold what they promise.
+ * Prints fused rounds as they come: CSV, or one JSON object a round. Lines end with a line feed on every system. Bounds
+ * are rounded outward, so that they still contain the true value.
  */
 final class FusedRowPrinter implements FusedRow.Sink {
     static final String SCHEMA = "kingcobra.fuse.round";
@@ -99,7 +99,7 @@ final class FusedRowPrinter implements FusedRow.Sink {
             json.writeEndArray();
             json.writeEndObject();
         } catch (IOException e) {
-            throw new AssertionError("a string writer does no input or output", e);
+            throw new AssertionError("a StringWriter cannot fail", e);
         }
         return text.toString();
     }

@@ -84,15 +84,15 @@ final class GroupFusion implements RoundReader.Sink {
                 0);
     }
 
-    /** What to fuse, how, and who takes the result. */
+    /** The rounds to fuse, the parameters, and the receiver of the results. */
     record Task(FusionParameters parameters, Estimator estimator, List<String> sensors, FusedRow.Sink rows) {}
 
     /** Fuses all rounds on the library's own engine, unless another is named. */
     static void fuse(Task task, Optional<String> engine, RoundReader.Rounds rounds) throws UsageException {
         int sensors = task.sensors().size();
         if (sensors > FusionService.SENSORS_PER_CHANNEL_MAX) {
-            throw new UsageException("expected at most " + FusionService.SENSORS_PER_CHANNEL_MAX
-                    + " sensors, which is what a group fuses, got " + sensors
+            throw new UsageException("too many sensors: expected at most " + FusionService.SENSORS_PER_CHANNEL_MAX
+                    + " sensors in a group, got " + sensors
                     + "; --local fuses any number, without a group");
         }
         GroupOptions patient = GroupOptions.DEFAULT.withSettings(
@@ -152,7 +152,7 @@ final class GroupFusion implements RoundReader.Sink {
         return results.values().iterator();
     }
 
-    /** What the sensor gave first for each round: the order takes one reading. */
+    /** The sensor's first reading for each round, because the group accepts only one. */
     private List<Reading> signed(int sensor, List<RoundReadings> rounds) {
         List<Reading> signed = new ArrayList<>();
         for (int i = 0; i < rounds.size(); i++) {
@@ -166,7 +166,7 @@ final class GroupFusion implements RoundReader.Sink {
 
     private FusedRow row(RoundReadings round, ClosedRound closed) {
         List<SensorReport> reports = round.reports();
-        // the file shows more than the order has seen: two readings of one sensor
+        // the file has two readings of one sensor, and the group has seen only one
         boolean contradicts = reports.contains(SensorReport.equivocator());
         // The channel leaves out alarmed sensors, but a row shows its round by itself.
         boolean lacksAlarmed = !closed.watch().alarmed().isEmpty();
@@ -183,7 +183,7 @@ final class GroupFusion implements RoundReader.Sink {
 
     private static void expectTaken(FusionStatus status) {
         if (status != FusionStatus.ACCEPTED) {
-            throw new GroupStartException("the group did not take a reading: " + status);
+            throw new GroupStartException("the group did not accept a reading: " + status);
         }
     }
 

@@ -14,12 +14,12 @@ import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.FusionService;
 
 /**
- * The sensors of a readings file as a cloud's sensors: the first rounds of the file are what they truly measure.
+ * The sensors of a readings file as a cloud's sensors. The first rounds of the file are their true values.
  *
- * @param malformed whether a line of the file was
+ * @param malformed whether a line of the file was malformed
  */
 public record MeasuredField(Optional<SensorField> field, boolean malformed) {
-    /** No file at all. */
+    /** The value if no file is given. */
     public static final MeasuredField NONE = new MeasuredField(Optional.empty(), false);
 
     /** Reads the first rounds of a file, in millionths. */
@@ -29,18 +29,18 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
         try (Table table = options.open(input, progress)) {
             ReadingsFile file = new ReadingsFile(table, options.wanted());
             if (file.lacksHalfWidth()) {
-                throw new UsageException("expected --half-width for a file with values");
+                throw new UsageException("the file has values and no intervals: add --half-width");
             }
-            FileProfile survey = FileProfile.of(file, report);
+            FileProfile profile = FileProfile.of(file, report);
             List<RoundReadings> first = new ArrayList<>();
-            new RoundReader(file, survey, options.rules(), 0, UnitScale.MICROS).forEach(round -> {
+            new RoundReader(file, profile, options.rules(), 0, UnitScale.MICROS).forEach(round -> {
                 if (first.size() < SensorField.ROUNDS) {
                     first.add(round);
                 }
             });
-            SensorField field = field(input, survey.sensors(), first);
+            SensorField field = field(input, profile.sensors(), first);
             report.accept("kingcobra: read as: " + file.description());
-            return new MeasuredField(Optional.of(field), survey.isMalformed());
+            return new MeasuredField(Optional.of(field), profile.isMalformed());
         }
     }
 
@@ -64,13 +64,14 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
                 sensors, rounds.stream().map(RoundReadings::label).toList(), truth);
         expect(
                 !field.constant().isEmpty(),
-                "a sensor with a reading in each of the first " + SensorField.ROUNDS + " rounds, which may lie",
+                "a sensor with a reading in each of the first " + SensorField.ROUNDS
+                        + " rounds, to act as the faulty one",
                 0,
                 input);
         return field;
     }
 
-    /** Who lies is drawn: the file must not hold a lie already. */
+    /** The faulty sensor is drawn at random, so the file itself must not contain an equivocation. */
     private static Optional<Interval> single(RoundReadings round, int sensor, String id) throws UsageException {
         List<Interval> given = round.given().get(sensor);
         if (given.size() > 1) {
@@ -81,7 +82,8 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
         if (truth.filter(MeasuredField::isTooFar).isPresent()) {
             throw new UsageException("expected readings within "
                     + UnitScale.MICROS.format(SensorField.REACH_MAX, RoundingMode.FLOOR)
-                    + " of zero, which leaves room for lies; sensor " + id + " is beyond in round " + round.label());
+                    + " of zero, which leaves a margin for false readings; sensor " + id + " is beyond in round "
+                    + round.label());
         }
         return truth;
     }

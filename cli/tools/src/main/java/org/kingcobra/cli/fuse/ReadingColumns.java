@@ -8,9 +8,9 @@ import org.kingcobra.cli.table.Table;
 /**
  * The role of each column in a table of readings.
  *
- * @param round where the round's label stands, in one column or more
- * @param sensor where the sensor's id stands; empty where each sensor has a column
- * @param values of the value, of both ends of the interval, or one for each sensor
+ * @param round the columns of the round's label
+ * @param sensor the column of the sensor's id; empty if each sensor has a column
+ * @param values the column of the value, those of both ends of the interval, or one for each sensor
  * @param areEnds whether the values are the two ends of an interval
  */
 record ReadingColumns(List<Integer> round, Optional<Integer> sensor, List<Integer> values, boolean areEnds) {
@@ -20,7 +20,7 @@ record ReadingColumns(List<Integer> round, Optional<Integer> sensor, List<Intege
                 .toList();
     }
 
-    /** For people. */
+    /** Describes the columns for the user. */
     String description(Table table, boolean areTimes) {
         return (areTimes ? "times in " : "rounds in ")
                 + table.names(round)

@@ -18,13 +18,13 @@ import org.kingcobra.cli.table.TableOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How a file of readings is to be understood; the same for every subcommand that reads one. */
+/** The options that interpret a file of readings. They are the same for every subcommand that reads one. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class ReadingOptions {
     private static final Pattern SPAN = Pattern.compile("([1-9][0-9]{0,4})(ms|s|m|h|d)");
     private static final long SPAN_NANOS_MAX = TimeUnit.DAYS.toNanos(366);
 
-    /** Lengths of intervals that are proposed. */
+    /** The interval lengths that the advice may propose. */
     static final List<String> USUAL_SPANS =
             List.of("1s", "5s", "10s", "30s", "1m", "5m", "10m", "15m", "30m", "1h", "3h", "6h", "12h", "1d");
 
@@ -46,30 +46,30 @@ public final class ReadingOptions {
     @Option(
             names = "--hold",
             paramLabel = "TIME",
-            description = "with --every: a reading counts so long after it if its sensor says nothing;"
-                    + " for files that hold only changes")
+            description = "with --every: how long a reading stays valid while its sensor is silent; for files that "
+                    + "hold only changes")
     private @Nullable String hold;
 
     @Option(
             names = "--repeated",
             paramLabel = "WHICH",
-            description = "which reading counts where a sensor has several in one round: ${COMPLETION-CANDIDATES};"
-                    + " ACCUSE takes different ones for a lie")
+            description = "which reading counts where a sensor has several in one round: ${COMPLETION-CANDIDATES}; "
+                    + "ACCUSE treats different readings as equivocation")
     private @Nullable Repeated repeated;
 
     @Option(
             names = "--round-column",
             paramLabel = "NAME",
-            description = "the round or time of a reading; twice if date and time stand apart")
+            description = "the column of the round or time; give it twice if date and time are separate columns")
     private List<String> roundColumns = List.of();
 
-    @Option(names = "--sensor-column", paramLabel = "NAME", description = "the sensor's id")
+    @Option(names = "--sensor-column", paramLabel = "NAME", description = "the column of the sensor's id")
     private @Nullable String sensorColumn;
 
     @Option(
             names = "--value-column",
             paramLabel = "NAME",
-            description = "the value; again for another column if each sensor has its own")
+            description = "the column of the value; repeat it if each sensor has its own column")
     private List<String> valueColumns = List.of();
 
     @Option(
@@ -124,18 +124,18 @@ public final class ReadingOptions {
         }
         Optional<BigDecimal> width = NumberText.PLAIN.parse(halfWidth).filter(number -> number.signum() >= 0);
         if (width.isEmpty()) {
-            throw new UsageException("expected --half-width as a number from 0 on, got " + SafeText.of(halfWidth));
+            throw new UsageException(
+                    "invalid --half-width: expected a number of at least 0, got " + SafeText.of(halfWidth));
         }
         return width;
     }
 
     RoundReader.Rules rules() throws UsageException {
         if (hold != null && every == null) {
-            throw new UsageException("expected --every beside --hold");
+            throw new UsageException("--hold needs rounds of a fixed length: add --every");
         }
         if (every != null && repeated == Repeated.ACCUSE) {
-            throw new UsageException(
-                    "expected --repeated FIRST, LAST or MEAN beside --every: an interval has several readings");
+            throw new UsageException("with --every a round has several readings: give --repeated FIRST, LAST or MEAN");
         }
         return new RoundReader.Rules(
                 every == null ? 0 : nanos("--every", every),
@@ -145,8 +145,8 @@ public final class ReadingOptions {
 
     private static long nanos(String option, String text) throws UsageException {
         return spanNanos(text)
-                .orElseThrow(() -> new UsageException(
-                        "expected " + option + " as a time such as 30s, 5m, 1h or 1d, got " + SafeText.of(text)));
+                .orElseThrow(() -> new UsageException("invalid time: expected " + option
+                        + " as a time such as 30s, 5m, 1h or 1d, got " + SafeText.of(text)));
     }
 
     static Optional<Long> spanNanos(String text) {

@@ -16,11 +16,11 @@ import org.kingcobra.cli.table.TableRow;
 import org.kingcobra.cli.table.TimeText;
 
 /**
- * A table of sensor readings and how it is understood. Goes through it line by line, as often as it is asked to; a malformed line
- * costs its sensor the round.
+ * A table of sensor readings with its interpretation. It can be read line by line any number of times. A malformed line
+ * counts as a missing reading of its sensor.
  */
 final class ReadingsFile {
-    /** Times that come in order where their texts do. */
+    /** Time formats whose text sorts in time order. */
     private static final Pattern TEXT_ORDER = Pattern.compile("\\d{4}-\\d{2}-\\d{2}|\\d{10}");
 
     private final Table table;
@@ -33,9 +33,9 @@ final class ReadingsFile {
     private final List<BigDecimal> missingNumbers;
 
     /**
-     * What a round is called, and when it was.
+     * The label and the time of a round.
      *
-     * @param nanos since 1970, where labels are times: equal times are one round, whatever their zones
+     * @param nanos since 1970, if labels are times. Equal times are one round, in any zone
      */
     record Label(String text, OptionalLong nanos) {
         /** Equal for all labels of one round. */
@@ -61,21 +61,22 @@ final class ReadingsFile {
         }
     }
 
-    /** Takes what a file holds, in its order. */
+    /** Receives the contents of a file in their order. */
     interface Sink {
-        /** One reading; without ends where the sensor measured nothing, or nobody can say what. */
+        /** One reading. It has no ends if the sensor measured nothing or the value is unreadable. */
         void reading(Label round, String sensor, Optional<Ends> ends) throws UsageException;
 
-        /** The header stands there again: two files were put together. */
+        /** The header appears again, because two files were concatenated. */
         default void header() {}
 
         default void malformed(long line, String expected) {}
     }
 
-    /** Looks at the first lines. */
+    /** Infers the file's layout from its first lines. */
     ReadingsFile(Table table, Wanted wanted) throws UsageException {
         if (table.header().size() < 2) {
-            throw new UsageException("expected a table with a header such as round,sensor,value in " + table.name());
+            throw new UsageException(
+                    "the header is missing: expected one such as round,sensor,value in " + table.name());
         }
         this.table = table;
         this.wanted = wanted;
@@ -88,16 +89,16 @@ final class ReadingsFile {
                 .flatMap(code -> NumberText.PLAIN.parse(code).stream())
                 .toList();
         if (columns.areEnds() && halfWidth.isPresent()) {
-            throw new UsageException("expected no --half-width for a file with columns lo and hi");
+            throw new UsageException("the file has the columns lo and hi: remove --half-width");
         }
     }
 
-    /** Whether it has values and nobody has said how far from the truth they may be. */
+    /** Whether the file has values, and the user has given no half-width. */
     boolean lacksHalfWidth() {
         return !areEnds() && halfWidth.isEmpty();
     }
 
-    /** What is added to values on both sides. */
+    /** The margin that is added to a value on both sides. */
     BigDecimal halfWidth() {
         return halfWidth.orElse(BigDecimal.ZERO);
     }
@@ -106,12 +107,12 @@ final class ReadingsFile {
         return table.name();
     }
 
-    /** How the file is understood, in a line for people. */
+    /** Describes in one line how the file is read. */
     String description() {
         return columns.description(table, times.isPresent()) + table.description() + numbers.description();
     }
 
-    /** How to bring the rounds in order: a command where their labels sort as text, else the column. */
+    /** Advice on sorting the rounds: a shell command if their labels sort as text, else the column's name. */
     String sorting() {
         int column = columns.round().get(0);
         boolean isText = times.isEmpty()
@@ -146,14 +147,14 @@ final class ReadingsFile {
         return new ErrorCodes(wanted.valid());
     }
 
-    /** Goes through the whole file. */
+    /** Reads the whole file. */
     void forEach(Sink sink) throws UsageException {
         List<Integer> needed = new ArrayList<>(columns.all());
         needed.addAll(quantities);
         table.forEach(needed, new Pass(sink));
     }
 
-    /** One way through the file. */
+    /** One pass through the file. */
     private final class Pass implements Table.RowSink {
         private final Sink sink;
         private final List<Optional<BigDecimal>> measured = new ArrayList<>();
@@ -189,7 +190,7 @@ final class ReadingsFile {
                 String cell = row.cell(column);
                 String first = cell.isEmpty() ? cell : firstQuantities.computeIfAbsent(column, unused -> cell);
                 if (!first.equals(cell)) {
-                    throw new UsageException("expected one quantity in one unit, got "
+                    throw new UsageException("there are several quantities or units: "
                             + Table.quoted(List.of(first, cell)) + " in " + table.names(List.of(column))
                             + ": choose one, as with " + table.whereOption(column, "=", first));
                 }
@@ -212,7 +213,7 @@ final class ReadingsFile {
                     + SafeText.of(row.joined(columns.round()));
         }
 
-        /** Reads what the line measured. Returns what was expected instead of the first thing that is wrong. */
+        /** Reads the line's measurements. Returns the error message for its first defect. */
         private Optional<String> read(TableRow row) {
             measured.clear();
             if (row.defect().isPresent()) {
@@ -249,7 +250,7 @@ final class ReadingsFile {
                     : Optional.of("expected both ends of an interval or none, got one");
         }
 
-        /** Hands on every reading of the line; one that is wrong as one that is missing. */
+        /** Passes on every reading of the line. A malformed reading counts as missing. */
         private void handOn(Label label, TableRow row) throws UsageException {
             if (columns.sensor().isPresent()) {
                 String sensor = row.cell(columns.sensor().get());
@@ -263,7 +264,7 @@ final class ReadingsFile {
                 sink.reading(
                         label,
                         table.header().get(columns.values().get(i)),
-                        value.map(middle -> around(middle, middle)));
+                        value.map(middle -> widened(middle, middle)));
             }
         }
 
@@ -274,10 +275,10 @@ final class ReadingsFile {
             }
             BigDecimal lo = measured.get(0).get();
             Optional<BigDecimal> hi = measured.get(measured.size() - 1);
-            return hi.filter(end -> end.compareTo(lo) >= 0).map(end -> around(lo, end));
+            return hi.filter(end -> end.compareTo(lo) >= 0).map(end -> widened(lo, end));
         }
 
-        private Ends around(BigDecimal lo, BigDecimal hi) {
+        private Ends widened(BigDecimal lo, BigDecimal hi) {
             return halfWidth.isEmpty()
                     ? new Ends(lo, hi)
                     : new Ends(lo.subtract(halfWidth.get()), hi.add(halfWidth.get()));

@@ -18,7 +18,7 @@ final class RoundBuffer {
         FIRST,
         LAST,
         MEAN,
-        /** None: different ones are equivocation. */
+        /** No reading counts: different readings are equivocation. */
         ACCUSE
     }
 
@@ -28,10 +28,10 @@ final class RoundBuffer {
     private final long holdNanos;
     private final Map<Integer, Given> given = new HashMap<>();
 
-    /** The last reading of each sensor that has not said since that it measures nothing. */
+    /** The last reading of each sensor, unless the sensor has since reported a missing value. */
     private final Map<Integer, Given> held = new HashMap<>();
 
-    /** @param holdNanos how long a reading counts for a sensor that says nothing; 0 for its own round only */
+    /** @param holdNanos how long the reading of a silent sensor stays valid; 0 for its own round only */
     RoundBuffer(int sensors, Optional<Repeated> repeated, long holdNanos) {
         this.sensors = sensors;
         everySensor = IntStream.range(0, sensors).boxed().toList();
@@ -39,7 +39,7 @@ final class RoundBuffer {
         this.holdNanos = holdNanos;
     }
 
-    /** What one sensor gave. */
+    /** The readings of one sensor. */
     private static final class Given {
         private final List<Interval> different = new ArrayList<>(1);
         private Interval first;
@@ -61,7 +61,7 @@ final class RoundBuffer {
         }
 
         void add(Interval reading, long nanos) {
-            // two prove that there is more than one
+            // two readings are enough to prove a conflict
             if (different.size() < 2 && !different.contains(reading)) {
                 different.add(reading);
             }
@@ -104,7 +104,7 @@ final class RoundBuffer {
         }
     }
 
-    /** The sensor says that it measures nothing. */
+    /** Records that the sensor reported a missing value. */
     void addMissing(int sensor) {
         held.remove(sensor);
     }

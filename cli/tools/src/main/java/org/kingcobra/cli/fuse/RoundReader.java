@@ -17,27 +17,28 @@ import org.kingcobra.cli.table.TimeText;
 import org.kingcobra.fusion.Interval;
 
 /**
- * Puts the readings of each round of a file together: as they come where the rounds are in order, in memory where they are not.
+ * Groups the readings of a file into rounds. It streams them if the rounds are in order, and sorts them in memory
+ * otherwise.
  *
- * <p>Nobody is accused of what a label may have done. Two readings of one sensor for one round contradict each other only where
- * rounds are numbered and nothing speaks against the numbers.
+ * <p>An ambiguous label never leads to an accusation. Two readings of one sensor for one round are equivocation only if
+ * the rounds are numbered and the numbering is plausible.
  */
 final class RoundReader {
-    /** Rounds, and not times or names of days, are called so; nine digits stay below the seconds since 1970. */
+    /** The pattern of round numbers, as opposed to times or weekdays. Nine digits stay below the seconds since 1970. */
     private static final Pattern NUMBERED = Pattern.compile("[^0-9]*[0-9]{1,9}");
 
-    /** As 20251026. */
+    /** A date such as 20251026. */
     private static final Pattern DATE = Pattern.compile("(19|20)[0-9]{2}(0[1-9]|1[0-2])([0-2][0-9]|3[01])");
 
-    /** So much of the memory may readings take. */
+    /** The share of the heap that stored readings may use. */
     private static final int MEMORY_SHARE = 2;
 
     /**
-     * How readings become rounds.
+     * The rules that turn readings into rounds.
      *
-     * @param everyNanos the length of the intervals that are rounds; 0 where labels are
-     * @param holdNanos how long a reading counts for a sensor that says nothing
-     * @param repeated which reading counts of several; empty where the user has not said it
+     * @param everyNanos the length of a round; 0 if labels define the rounds
+     * @param holdNanos how long the reading of a silent sensor stays valid
+     * @param repeated which of several readings counts; empty if the user has not chosen
      */
     record Rules(long everyNanos, long holdNanos, Optional<Repeated> repeated) {
         boolean isByInterval() {
@@ -45,7 +46,7 @@ final class RoundReader {
         }
     }
 
-    /** Takes rounds. */
+    /** Receives rounds. */
     interface Sink {
         void round(RoundReadings round) throws UsageException;
     }
@@ -56,31 +57,31 @@ final class RoundReader {
     }
 
     private final ReadingsFile file;
-    private final FileProfile survey;
+    private final FileProfile profile;
     private final Rules rules;
     private final int tau;
     private final UnitScale scale;
     private final Map<String, Integer> sensors = new HashMap<>();
 
-    RoundReader(ReadingsFile file, FileProfile survey, Rules rules, int tau, UnitScale scale) {
+    RoundReader(ReadingsFile file, FileProfile profile, Rules rules, int tau, UnitScale scale) {
         this.file = file;
-        this.survey = survey;
+        this.profile = profile;
         this.rules = rules;
         this.tau = tau;
         this.scale = scale;
-        survey.sensors().forEach(sensor -> sensors.put(sensor, sensors.size()));
+        profile.sensors().forEach(sensor -> sensors.put(sensor, sensors.size()));
     }
 
     /** Passes on every round: in the order of the file if it has one, else of time, else of first appearance. */
     void forEach(Sink sink) throws UsageException {
         if (rules.isByInterval() && file.times().isEmpty()) {
-            throw new UsageException("expected times for --every, got the rounds in " + file.roundNames());
+            throw new UsageException("--every needs times, but there are only rounds in " + file.roundNames());
         }
         if (rules.isByInterval()) {
             times().checkOrder(file.roundNames());
         }
         if (isInOrder()) {
-            boolean isNumbered = mayBeNumbered() && survey.repeating() <= tau;
+            boolean isNumbered = mayBeNumbered() && profile.repeating() <= tau;
             Grouping grouping = new Grouping(sink, isNumbered, ImmutableRangeSet.of());
             file.forEach((label, sensor, ends) -> {
                 Optional<Interval> reading = ends.map(some -> scale.interval(some.lo(), some.hi()));
@@ -98,13 +99,13 @@ final class RoundReader {
     }
 
     /**
-     * The rounds with the sensors that count in each. Without a choice the roster changes only if a fixed one would leave
-     * most rounds without an answer. It may take another pass through the file to learn that.
+     * The rounds with the sensors that count in each. Without a choice the roster changes only if a fixed one would
+     * leave most rounds without an answer. It may take another pass through the file to learn that.
      *
-     * @param notes takes a line for people if sensors come and go
+     * @param notes receives a note for the user if sensors come and go
      */
     Rounds rounds(Optional<SensorRoster.Kind> choice, Consumer<String> notes) throws UsageException {
-        boolean mayChange = !isInOrder() || survey.absentAtAnEnd() > tau;
+        boolean mayChange = !isInOrder() || profile.absentAtAnEnd() > tau;
         if (!choice.map(kind -> kind == SensorRoster.Kind.CHANGING).orElse(mayChange)) {
             return this::forEach;
         }
@@ -134,18 +135,18 @@ final class RoundReader {
     }
 
     private boolean mayBeNumbered() {
-        return !survey.isJoined() && !file.isRoundNamedLikeTime();
+        return !profile.isJoined() && !file.isRoundNamedLikeTime();
     }
 
     private boolean isInOrder() {
         if (rules.isByInterval()) {
-            return survey.isIn(Order.TIME);
+            return profile.isIn(Order.TIME);
         }
-        boolean isByTime = survey.isIn(Order.TIME) || survey.isIn(Order.TIME_BACKWARDS);
-        boolean isByText = survey.isIn(Order.TEXT)
-                || survey.isIn(Order.TEXT_BACKWARDS)
-                || survey.isIn(Order.NUMBER)
-                || survey.isIn(Order.NUMBER_BACKWARDS);
+        boolean isByTime = profile.isIn(Order.TIME) || profile.isIn(Order.TIME_BACKWARDS);
+        boolean isByText = profile.isIn(Order.TEXT)
+                || profile.isIn(Order.TEXT_BACKWARDS)
+                || profile.isIn(Order.NUMBER)
+                || profile.isIn(Order.NUMBER_BACKWARDS);
         // with zones, two texts may be one time
         return file.times().isPresent() ? isByTime || (isByText && !hasZone()) : isByText;
     }
@@ -168,17 +169,17 @@ final class RoundReader {
     private int index(String sensor) throws UsageException {
         Integer index = sensors.get(sensor);
         if (index == null) {
-            throw new UsageException("expected " + file.name() + " to stay as it is, and it changed while it was read");
+            throw new UsageException("the file " + file.name() + " changed while it was read: run again on a copy");
         }
         return index;
     }
 
     private StoredReadings store() throws UsageException {
         long bytesMax = Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
-        if (!StoredReadings.fit(survey.readings(), bytesMax)) {
+        if (!StoredReadings.fit(profile.readings(), bytesMax)) {
             throw tooLarge();
         }
-        StoredReadings stored = new StoredReadings((int) survey.readings(), sensors.size(), bytesMax);
+        StoredReadings stored = new StoredReadings((int) profile.readings(), sensors.size(), bytesMax);
         file.forEach((label, sensor, ends) -> {
             Optional<Interval> reading = ends.map(some -> scale.interval(some.lo(), some.hi()));
             if (!stored.add(round(label), index(sensor), reading, label.nanos().orElse(0))) {
@@ -189,7 +190,7 @@ final class RoundReader {
     }
 
     private UsageException tooLarge() {
-        return new UsageException("expected the rounds of " + file.name() + " in order, since its " + survey.readings()
+        return new UsageException("the rounds of " + file.name() + " are out of order, and its " + profile.readings()
                 + " readings do not fit into memory: sort it " + file.sorting()
                 + ", or give Java more memory, as with KINGCOBRA_JAVA_OPTIONS=-Xmx8g");
     }

@@ -7,11 +7,11 @@ import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.SensorReport;
 
 /**
- * What the sensors of a file gave for one round.
+ * The readings of one round.
  *
- * @param sensors those that count in this round, by their index in order of first appearance
- * @param given for each of them: nothing, its reading, or two that contradict each other
- * @param isLabelUnique false where the label stands for more than one round: then nothing can be said of the round
+ * @param sensors the sensors that count in this round, by their index in order of first appearance
+ * @param given for each sensor no reading, one reading, or two contradictory ones
+ * @param isLabelUnique false if the label stands for more than one round, which then has no result
  */
 record RoundReadings(String label, List<Integer> sensors, List<List<Interval>> given, boolean isLabelUnique) {
     /** The same round among fewer sensors. This one must list all. */

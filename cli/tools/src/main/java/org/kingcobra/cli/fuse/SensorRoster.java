@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Says which sensors are in service in each round: those between their first and their last reading.
- * A sensor in service that says nothing is silent and counts against tau. One out of service does not count at all.
+ * Tracks which sensors are in service in each round: those between their first and their last reading. A sensor in
+ * service without a reading is silent and counts against tau. One out of service does not count at all.
  */
 final class SensorRoster implements RoundReader.Sink {
     /** Whether sensors count in every round, or only while they are in service. */

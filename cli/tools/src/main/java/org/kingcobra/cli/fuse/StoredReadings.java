@@ -20,7 +20,7 @@ import org.kingcobra.fusion.Interval;
 
 /** The readings of a file whose rounds are mixed, in columns, which take a fifth of the memory of objects. */
 final class StoredReadings {
-    /** Of one reading, its place in the order included. */
+    /** The memory of one reading, including its position in the sort order. */
     private static final int READING_BYTES = 40;
 
     private static final int LABEL_BYTES = 200;
@@ -42,7 +42,7 @@ final class StoredReadings {
     private final int[] newestRound;
     private int size;
 
-    /** Takes what {@link StoredReadings} has, reading by reading. */
+    /** Receives the stored readings one by one. */
     interface Sink {
         /** One reading; empty where the sensor measured nothing. */
         void reading(Label round, int sensor, Optional<Interval> reading, long nanos) throws UsageException;
@@ -66,7 +66,7 @@ final class StoredReadings {
         return readings <= Integer.MAX_VALUE - 8 && readings * READING_BYTES <= bytesMax;
     }
 
-    /** Keeps one more; false if there is no room for it. */
+    /** Stores one more reading. Returns false if the memory limit is reached. */
     boolean add(Label label, int sensor, Optional<Interval> reading, long atNanos) {
         int round = roundByKey.computeIfAbsent(label.key(), unused -> rounds.size());
         if (round == rounds.size()) {
@@ -95,15 +95,18 @@ final class StoredReadings {
         return lows[at] > highs[at] ? Optional.empty() : Optional.of(new Interval(lows[at], highs[at]));
     }
 
-    /** Passes on all: rounds in order of time where labels are times, else of first appearance; within a round as they came. */
+    /**
+     * Passes on all readings. Rounds are in time order if labels are times, else in order of first appearance. Within a
+     * round the file's order stays.
+     */
     void forEach(Sink sink) throws UsageException {
-        for (long place : order()) {
-            int at = (int) place;
+        for (long position : order()) {
+            int at = (int) position;
             sink.reading(rounds.get(roundOf[at]), sensor(at), reading(at), nanos[at]);
         }
     }
 
-    /** Places ascending by the rank of their round, which is in the upper half. */
+    /** The positions, sorted by the rank of their round, which is in the upper 32 bits. */
     private long[] order() {
         int[] byTime = IntStream.range(0, rounds.size())
                 .boxed()
@@ -124,8 +127,8 @@ final class StoredReadings {
     }
 
     /**
-     * Whether something speaks against the numbers of the rounds: more than tau sensors have two readings for one of them, or
-     * one sensor does so for several after it had gone on, as it does when it starts to count again.
+     * Whether the numbering of the rounds is implausible. It is if more than tau sensors have two readings for one
+     * round. It also is if one sensor returns to several earlier rounds, as after a reset of its counter.
      */
     boolean areNumbersDoubtful(int tau) {
         Map<Integer, Integer> firstOfRound = new HashMap<>();
@@ -133,8 +136,8 @@ final class StoredReadings {
         Set<Integer> repeating = new HashSet<>();
         boolean startsAgain = false;
         int round = -1;
-        for (long place : order()) {
-            int at = (int) place;
+        for (long position : order()) {
+            int at = (int) position;
             if (roundOf[at] != round) {
                 round = roundOf[at];
                 firstOfRound.clear();
@@ -153,8 +156,8 @@ final class StoredReadings {
     }
 
     /**
-     * The hours in which clocks were put back: the time of a sensor goes back by a minute to an hour there, against the direction
-     * in which the file goes.
+     * The hours in which clocks were put back. In such an hour a sensor's time jumps by a minute to an hour, against
+     * the direction of the file.
      */
     RangeSet<Long> hoursTwice() {
         RangeSet<Long> twice = TreeRangeSet.create();

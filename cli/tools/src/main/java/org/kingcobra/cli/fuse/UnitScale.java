@@ -5,17 +5,17 @@ import java.math.RoundingMode;
 import org.kingcobra.fusion.Interval;
 
 /**
- * Turns the numbers of a file into whole units and back. What no whole unit hits is rounded outward: an interval only grows, so
- * rounding never makes an honest sensor miss the truth.
+ * Converts the numbers of a file into whole units and back. A value between two units is rounded outward. An interval
+ * thus only grows, and rounding never makes an honest sensor miss the truth.
  *
  * @param decimals a unit is 10^-decimals
  * @param places how many decimals are printed
  */
 record UnitScale(int decimals, int places) {
-    /** So many decimals are printed at least. */
+    /** The minimum number of printed decimals. */
     static final int PLACES_MIN = 6;
 
-    /** All numbers of so many digits are legal ends of an interval. */
+    /** Every number with this many digits is a legal end of an interval. */
     static final int DIGITS_MAX = 18;
 
     static final UnitScale MICROS = new UnitScale(PLACES_MIN, PLACES_MIN);
@@ -24,7 +24,7 @@ record UnitScale(int decimals, int places) {
         return new Interval(units(lo, RoundingMode.FLOOR), units(hi, RoundingMode.CEILING));
     }
 
-    /** What lies beyond all legal ends is taken for the last of them: no point that qualifies is so far out. */
+    /** A value beyond the legal range is clamped to it, because no qualifying point lies that far out. */
     private long units(BigDecimal number, RoundingMode rounding) {
         int digits = number.precision() - number.scale() + decimals;
         if (digits > DIGITS_MAX && number.signum() != 0) {

@@ -52,7 +52,7 @@ final class Conversion {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Option(names = "--json", description = "one JSON object")
+    @Option(names = "--json", description = "print one JSON object instead of text")
     private boolean json;
 
     private final List<Path> files = new ArrayList<>();

@@ -31,32 +31,32 @@ public final class EventNetCommand implements Callable<Integer> {
     @Parameters(paramLabel = "EDGES", description = "a file with lines of cause,effect")
     private Path input;
 
-    @Option(names = "--vertices", paramLabel = "FILE", description = "lines of event - a,b,c - (a,b)#(b,c)")
+    @Option(names = "--vertices", paramLabel = "FILE", description = "a file with lines of event - a,b,c - (a,b)#(b,c)")
     private Optional<Path> vertices = Optional.empty();
 
     @Option(
             names = "--check-order",
             paramLabel = "FILE",
-            description = "lines of index - event, to check against the edges")
+            description = "a file with lines of index - event, to check against the edges")
     private Optional<Path> order = Optional.empty();
 
     @Option(
             names = "--compare",
             arity = "2",
             paramLabel = "EVENT",
-            description = "reports whether one event happened before another; repeatable")
+            description = "report whether one event happened before another; repeatable")
     private List<String> compared = new ArrayList<>();
 
-    @Option(names = "--write-order", paramLabel = "FILE", description = "writes the order")
+    @Option(names = "--write-order", paramLabel = "FILE", description = "write the order")
     private Optional<Path> orderOutput = Optional.empty();
 
-    @Option(names = "--zero-based", description = "counts the order from 0 instead of 1")
+    @Option(names = "--zero-based", description = "count the order from 0 instead of 1")
     private boolean zeroBased;
 
-    @Option(names = "--write-vertices", paramLabel = "FILE", description = "writes the events, in order")
+    @Option(names = "--write-vertices", paramLabel = "FILE", description = "write the events, in order")
     private Optional<Path> verticesOutput = Optional.empty();
 
-    @Option(names = "--write-edges", paramLabel = "FILE", description = "writes the edges, in order")
+    @Option(names = "--write-edges", paramLabel = "FILE", description = "write the edges, in order")
     private Optional<Path> edgesOutput = Optional.empty();
 
     @Mixin

@@ -23,32 +23,38 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import-ledger",
-        description = "Reads a ledger in the design notes' HyperLedger text and checks who could spend each coin.",
+        description = "Reads a ledger in the design notes' HyperLedger text and checks that each payer held the coin.",
         mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 1 if a line is refused or the edges file differs."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class ImportLedgerCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
-            description = "lines of commodity:buy:#uuid:denomination - buyer,seller - (buyer,seller)#")
+            description = "a file with lines of commodity:buy:#uuid:denomination - buyer,seller - (buyer,seller)#")
     private Path input;
 
     @Option(names = "--edges", paramLabel = "FILE", description = "an edges file to compare with the accepted lines")
     private Optional<Path> edges = Optional.empty();
 
-    @Option(names = "--strict", description = "refuses coin ids that are no UUIDs by RFC 9562")
+    @Option(names = "--strict", description = "refuse coin ids that are not UUIDs by RFC 9562")
     private boolean strict;
 
-    @Option(names = "--write-ledger", paramLabel = "FILE", description = "writes the accepted lines")
+    @Option(names = "--write-ledger", paramLabel = "FILE", description = "write the accepted lines")
     private Optional<Path> ledgerOutput = Optional.empty();
 
-    @Option(names = "--write-edges", paramLabel = "FILE", description = "writes their edges file")
+    @Option(names = "--write-edges", paramLabel = "FILE", description = "write the edges of the accepted lines")
     private Optional<Path> edgesOutput = Optional.empty();
 
-    @Option(names = "--write-events", paramLabel = "FILE", description = "writes them as EventNet vertices")
+    @Option(
+            names = "--write-events",
+            paramLabel = "FILE",
+            description = "write the accepted lines as EventNet vertices")
     private Optional<Path> eventsOutput = Optional.empty();
 
-    @Option(names = "--write-causes", paramLabel = "FILE", description = "writes the EventNet edges among them")
+    @Option(
+            names = "--write-causes",
+            paramLabel = "FILE",
+            description = "write the EventNet edges among the accepted lines")
     private Optional<Path> causesOutput = Optional.empty();
 
     @Mixin

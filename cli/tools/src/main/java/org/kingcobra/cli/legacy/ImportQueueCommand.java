@@ -31,7 +31,7 @@ public final class ImportQueueCommand implements Callable<Integer> {
     @Option(
             names = "--write-queue",
             paramLabel = "FILE",
-            description = "writes the accepted records, with zeros after their text")
+            description = "write the accepted records, with zeros after their text")
     private Optional<Path> output = Optional.empty();
 
     @Mixin

@@ -74,7 +74,10 @@ public final class MeritCommand implements Callable<Integer> {
             description = "the members whom you trust without evidence")
     private List<String> seeds;
 
-    @Option(names = "--explain", paramLabel = "MEMBER", description = "only this member, with its two minimum cuts")
+    @Option(
+            names = "--explain",
+            paramLabel = "MEMBER",
+            description = "show only this member, with its two minimum cuts")
     private Optional<String> explain = Optional.empty();
 
     @Option(
@@ -90,7 +93,7 @@ public final class MeritCommand implements Callable<Integer> {
             description = "how many of the best and of the worst members the text shows (default: 10)")
     private int top;
 
-    @Option(names = "--json", description = "one JSON object with all members")
+    @Option(names = "--json", description = "print one JSON object with all members")
     private boolean json;
 
     @Mixin
@@ -102,10 +105,11 @@ public final class MeritCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException, IOException {
         if (top < 1 || seeds.isEmpty()) {
-            throw new UsageException("expected at least one seed, and --top of at least 1");
+            throw new UsageException("invalid --seeds or --top: expected at least one seed, and --top of at least 1");
         }
         if (ratings.isPresent() == config.isPresent() || (config.isPresent() && at.isPresent())) {
-            throw new UsageException("expected either --ratings FILE, or --config FILE without --at");
+            throw new UsageException(
+                    "exactly one source is needed: give either --ratings FILE, or --config FILE without --at");
         }
         if (config.isPresent()) {
             print(report(citationsOf(config.get()), Optional.of(Instant.now())));
@@ -142,14 +146,14 @@ public final class MeritCommand implements Callable<Integer> {
                                     Math.min(cited.at().toEpochMilli(), System.currentTimeMillis())))
                             .toList();
         } catch (RefusedException e) {
-            throw new UsageException("expected a group with a court, but it answers "
-                    + e.status().name());
+            throw new UsageException(
+                    "the group has no court: it answers " + e.status().name());
         }
     }
 
     private Optional<Instant> time(RatingsTable file, List<Citation<String>> citations) throws UsageException {
         if (at.isPresent() && !file.hasTimes()) {
-            throw new UsageException("expected a table with times beside --at; name their column with --time-column");
+            throw new UsageException("--at needs a table with times: name their column with --time-column");
         }
         if (at.isPresent()) {
             return Optional.of(Instant.ofEpochMilli(file.millis(at.get())));
@@ -169,8 +173,7 @@ public final class MeritCommand implements Callable<Integer> {
                 .filter(member -> !named.contains(member))
                 .toList();
         if (!unknown.isEmpty()) {
-            throw new UsageException("expected members who rate or are rated, but no rating names "
-                    + Table.quoted(unknown) + "; write them as the table does");
+            throw new UsageException("no rating names " + Table.quoted(unknown) + "; write them as the table does");
         }
         Merit<String> merit =
                 Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L));

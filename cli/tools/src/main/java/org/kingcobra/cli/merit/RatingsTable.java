@@ -24,10 +24,10 @@ final class RatingsTable {
 
     /** The options that name the columns. */
     static final class Columns {
-        @Option(names = "--rater-column", paramLabel = "NAME", description = "the column of the member who rates")
+        @Option(names = "--rater-column", paramLabel = "NAME", description = "the column of the rating member")
         private Optional<String> rater = Optional.empty();
 
-        @Option(names = "--ratee-column", paramLabel = "NAME", description = "the column of the member who is rated")
+        @Option(names = "--ratee-column", paramLabel = "NAME", description = "the column of the rated member")
         private Optional<String> ratee = Optional.empty();
 
         @Option(names = "--rating-column", paramLabel = "NAME", description = "the column of the rating, -10 to 10")
@@ -69,7 +69,7 @@ final class RatingsTable {
         rating = required(Role.RATING, wanted.rating);
         time = find(Role.TIME, wanted.time);
         if (columns().stream().distinct().count() < columns().size()) {
-            throw new UsageException("expected different columns, got " + description());
+            throw new UsageException("one column has two roles: " + description());
         }
         numbers = table.numbers(List.of(rating));
         times = time.isPresent() ? table.times(List.of(time.get())) : Optional.empty();
@@ -81,8 +81,8 @@ final class RatingsTable {
     private int required(Role role, Optional<String> given) throws UsageException {
         String name = role.name().toLowerCase(Locale.ROOT);
         return find(role, given)
-                .orElseThrow(() -> new UsageException("expected a column `" + name + "` in " + table.name() + ", got "
-                        + Table.listed(table.header()) + "; name it with --" + name + "-column"));
+                .orElseThrow(() -> new UsageException("a column is missing: expected `" + name + "` in " + table.name()
+                        + ", got " + Table.listed(table.header()) + "; name it with --" + name + "-column"));
     }
 
     private Optional<Integer> find(Role role, Optional<String> given) throws UsageException {
@@ -103,7 +103,7 @@ final class RatingsTable {
         return columns;
     }
 
-    /** How the table is read, for people. */
+    /** Describes for the user how the table is read. */
     String description() {
         return "rater " + table.names(List.of(rater)) + ", ratee " + table.names(List.of(ratee)) + ", rating "
                 + table.names(List.of(rating))

@@ -32,7 +32,7 @@ public enum CellKind {
         return 2 * amounts > given.size() ? MONEY : TEXT;
     }
 
-    /** Whether it is a number or a time, which the name of a column seldom is. */
+    /** Whether it is a number or a time, which a column's name rarely is. */
     boolean isValue() {
         return this != NOTHING && this != TEXT;
     }

@@ -58,8 +58,9 @@ public final class DecimalMarks {
     char decide(boolean arePointsUsual) throws UsageException {
         Optional<String> doubtful = doubtful(arePointsUsual);
         if (doubtful.isPresent()) {
-            throw new UsageException("expected --decimal-mark point or comma: " + SafeText.of(doubtful.get())
-                    + " may have decimals or thousands, and the other numbers do not settle it");
+            throw new UsageException("the decimal mark is ambiguous: " + SafeText.of(doubtful.get())
+                    + " may have decimals or thousands, and the other numbers do not settle it; give "
+                    + "--decimal-mark point or comma");
         }
         return likeliest();
     }

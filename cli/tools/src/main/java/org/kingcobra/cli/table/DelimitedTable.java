@@ -89,7 +89,7 @@ final class DelimitedTable implements TableFormat {
                 new TextRecords(() -> lines.next() ? Optional.of(lines.text()) : Optional.empty(), layout.separator());
         List<String> names = header().names();
         Set<String> needed = Set.copyOf(columns.stream().map(names::get).toList());
-        // files that were put together may have their columns in different places
+        // concatenated files may have their columns in different positions
         int width = names.size();
         List<Integer> places = List.of();
         boolean hasBegun = false;
@@ -139,16 +139,15 @@ final class DelimitedTable implements TableFormat {
         List<String> cells = places.isEmpty()
                 ? fields.cells()
                 : places.stream()
-                        .map(place -> place < 0 || place >= fields.width()
+                        .map(position -> position < 0 || position >= fields.width()
                                 ? ""
-                                : fields.cells().get(place))
+                                : fields.cells().get(position))
                         .toList();
         if (fields.isMarked() && !areRowsMarked) {
             return new TableRow(
                     fields.line(),
                     List.of(),
-                    Optional.of(
-                            "expected a row or a comment, got a line that may be both: quote its first cell, or delete it"));
+                    Optional.of("this line may be a row or a comment: quote its first cell, or delete it"));
         }
         if (isWhole(fields, width)) {
             return new TableRow(fields.line(), cells, Optional.empty());
@@ -159,7 +158,7 @@ final class DelimitedTable implements TableFormat {
         return new TableRow(fields.line(), cells, Optional.of(defect));
     }
 
-    /** Some programs end rows with separators that nothing follows. */
+    /** Some programs end rows with trailing separators. */
     private boolean isWhole(Fields fields, int width) {
         if (!fields.isCsv() || fields.width() <= width) {
             return fields.isCsv() && fields.width() == width;

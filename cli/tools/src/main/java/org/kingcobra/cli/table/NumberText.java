@@ -12,16 +12,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How a column writes its numbers. A number is read exactly or not at all: one that could mean two things is none.
+ * The number format of a column. A number is read exactly or not at all: an ambiguous one is rejected.
  *
  * @param decimalMark a point or a comma
- * @param unit what follows every number, mostly nothing
+ * @param unit the suffix of every number; usually empty
  * @param isMarkGiven whether the user has named the mark, so that the other one can only group thousands
  */
 public record NumberText(char decimalMark, String unit, boolean isMarkGiven) {
     public static final NumberText PLAIN = new NumberText('.', "", false);
 
-    /** Of a longer one nobody knows what it means. */
+    /** A longer text is not read as a number. */
     private static final int CHARACTERS_MAX = 100;
 
     private static final int EXPONENT_MAX = 1_000;
@@ -48,18 +48,18 @@ public record NumberText(char decimalMark, String unit, boolean isMarkGiven) {
     private static final Pattern WITH_UNIT = Pattern.compile(
             "([+\u2212-]?[0-9.,]*[0-9][.,]?(?:[eE][+-]?[0-9]+)?)(\\h*(?!x)[\\p{L}%\u2030\u00b0/][^\\s]*)?");
 
-    /** 1,234 is 1234 to one half of the world. */
+    /** 1,234 is ambiguous, because many countries group thousands with a comma. */
     private static final Pattern PERHAPS_GROUPED = Pattern.compile("[+-]?[0-9]{1,3}[.,][0-9]{3}");
 
     private static final Pattern GROUPED = Pattern.compile("[+-]?[0-9]{1,3}([.,][0-9]{3})+[.,][0-9]+");
 
-    /** Whether the cell says that there is no number. */
+    /** Whether the cell marks a missing number. */
     public static boolean isMissing(String cell) {
         char first = cell.isEmpty() ? '-' : cell.charAt(0);
         return (first < '0' || first > '9') && MISSING.contains(cell.toLowerCase(Locale.ROOT));
     }
 
-    /** How most of the cells write numbers; empty if most of them write none. */
+    /** The number format of most cells; empty if most cells are not numbers. */
     public static Optional<NumberText> of(List<String> cells) {
         List<String> given = cells.stream().filter(cell -> !isMissing(cell)).toList();
         Multiset<String> units = HashMultiset.create();
@@ -101,7 +101,7 @@ public record NumberText(char decimalMark, String unit, boolean isMarkGiven) {
         }
     }
 
-    /** The number with a decimal point and no groups; nothing where it may be one of two. */
+    /** The number with a decimal point and without grouping, unless it is ambiguous. */
     private String withPoint(String text) {
         char mark = text.lastIndexOf(',') > text.lastIndexOf('.') ? ',' : '.';
         char groupMark = mark == '.' ? ',' : '.';
@@ -111,7 +111,7 @@ public record NumberText(char decimalMark, String unit, boolean isMarkGiven) {
         return isClear ? text.replace(String.valueOf(groupMark), "").replace(mark, '.') : "";
     }
 
-    /** What is special about it, for people; mostly nothing. */
+    /** Describes the unusual parts of the format for the user; usually empty. */
     public String description() {
         return (decimalMark == ',' ? ", decimal comma" : "") + (unit.isEmpty() ? "" : ", unit " + unit.strip());
     }

@@ -35,7 +35,9 @@ import org.apache.parquet.schema.LogicalTypeAnnotation.UnknownLogicalTypeAnnotat
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 
-/** Turns a Parquet value into the text that a CSV export would hold. The logical type says what the value means. */
+/**
+ * Turns a Parquet value into the text that a CSV export would hold. The logical type determines the value's meaning.
+ */
 final class ParquetCells {
     private static final DateTimeFormatter TIMESTAMP = new DateTimeFormatterBuilder()
             .append(DateTimeFormatter.ISO_LOCAL_DATE)
@@ -96,8 +98,8 @@ final class ParquetCells {
     }
 
     /**
-     * Java writes 1.7E9, which would be no time and no id. From 10^16 on a double has lost digits, so the exponent stays
-     * and shows that, as in a CSV export.
+     * Java writes 1.7E9, which is not read as a time or an id. From 10^16 on a double has lost digits, so the exponent
+     * stays and shows that, as in a CSV export.
      */
     private static String withoutExponent(String number) {
         int mark = number.indexOf('E');

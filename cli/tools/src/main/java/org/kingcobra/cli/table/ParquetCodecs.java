@@ -13,7 +13,7 @@ import org.apache.parquet.bytes.BytesInput;
 import org.apache.parquet.compression.CompressionCodecFactory;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
 
-/** Unpacks Parquet pages in pure Java. Parquet's own factory needs Hadoop for gzip, and native code for zstd. */
+/** Decompresses Parquet pages in pure Java. Parquet's own factory needs Hadoop for gzip, and native code for zstd. */
 final class ParquetCodecs implements CompressionCodecFactory {
     @Override
     public BytesInputDecompressor getDecompressor(CompressionCodecName codec) {
@@ -41,7 +41,8 @@ final class ParquetCodecs implements CompressionCodecFactory {
             case GZIP -> stream(new GZIPInputStream(packed), size);
             case ZSTD -> stream(new ZstdInputStream(packed), size);
             default ->
-                throw new IOException("it is packed with " + codec + "; write it with Snappy, zstd, gzip or LZ4_RAW");
+                throw new IOException(
+                        "it is compressed with " + codec + "; write it with Snappy, zstd, gzip or LZ4_RAW");
         };
         if (plain.length != size) {
             throw new IOException("a page has " + plain.length + " bytes instead of " + size);

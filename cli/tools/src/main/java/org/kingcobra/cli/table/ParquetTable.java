@@ -63,7 +63,7 @@ final class ParquetTable implements TableFormat {
         scan(readable, row -> sample.add(row) && sample.size() < Table.SAMPLE_ROWS);
     }
 
-    /** The parts in a folder, as Spark and other engines write them. Names that begin with a point or _ are no parts. */
+    /** The parts in a folder, as Spark and other engines write them. Names that begin with a point or _ are skipped. */
     static ParquetTable ofParts(Path folder) throws IOException, UsageException {
         List<Path> parts;
         try (Stream<Path> files = Files.list(folder)) {
@@ -78,7 +78,7 @@ final class ParquetTable implements TableFormat {
                 || !parts.stream()
                         .allMatch(part ->
                                 Files.isRegularFile(part) && part.toString().endsWith(".parquet"))) {
-            throw new IOException("it is a directory, and holds other things than the parts of one Parquet table");
+            throw new IOException("it is a directory, and holds files other than the parts of one Parquet table");
         }
         return new ParquetTable(parts);
     }
@@ -98,7 +98,7 @@ final class ParquetTable implements TableFormat {
             return step.run();
         } catch (IOException | RuntimeException e) {
             throw new IOException(
-                    "expected intact Parquet: " + Throwables.getRootCause(e).getMessage(), e);
+                    "the Parquet data is damaged: " + Throwables.getRootCause(e).getMessage(), e);
         }
     }
 

@@ -23,8 +23,8 @@ record RowFilter(List<Condition> conditions) {
             String name = text.substring(0, isNegated ? equals - 1 : equals);
             int column = header.column(name);
             if (!isNegated && conditions.stream().anyMatch(other -> other.column() == column && !other.isNegated())) {
-                throw new UsageException("expected --where once for each column, got column " + SafeText.of(name)
-                        + " twice: a row holds one value there");
+                throw new UsageException("--where names the column " + SafeText.of(name)
+                        + " twice, and a cell has only one value: give --where once for each column");
             }
             String pattern = Splitter.on('*')
                     .splitToStream(text.substring(equals + 1))

@@ -29,8 +29,8 @@ import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 
 /**
- * The bytes of an input, which are read more than once. What can be read only once, as standard input can, is copied to a
- * temporary file, which is gone when the process ends, however it ends.
+ * The bytes of an input that is read more than once. A stream such as standard input is copied to a temporary file.
+ * That file disappears when the process ends, even after a crash.
  */
 public final class SourceFile implements Closeable {
     private static final Path STANDARD_INPUT = Path.of("-");
@@ -83,7 +83,7 @@ public final class SourceFile implements Closeable {
 
     /** The refusal of a file that cannot be read. */
     public static UsageException unreadable(String name, Exception cause) {
-        return new UsageException(SafeText.line("expected a readable file " + name + ": " + cause.getMessage()));
+        return new UsageException(SafeText.line("cannot read " + name + ": " + cause.getMessage()));
     }
 
     private static FileChannel copyOf(InputStream once) throws IOException {
@@ -99,7 +99,7 @@ public final class SourceFile implements Closeable {
         return copy;
     }
 
-    /** What messages call it. */
+    /** The name of the input in messages. */
     public String name() {
         return name;
     }
@@ -138,7 +138,7 @@ public final class SourceFile implements Closeable {
             throw new IOException("it is a workbook or an archive; save the sheet as CSV");
         }
         if (startsWith(plain, BZIP2) || startsWith(plain, XZ)) {
-            throw new IOException("it is packed with bzip2 or xz; unpack it first");
+            throw new IOException("it is compressed with bzip2 or xz; decompress it first");
         }
         if (startsWith(plain, ARROW) || startsWith(plain, SQLITE)) {
             throw new IOException("it is an Arrow file or a database; export the table as CSV or Parquet");

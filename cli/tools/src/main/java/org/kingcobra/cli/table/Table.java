@@ -23,8 +23,8 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.TimeText.DateOrder;
 
 /**
- * A table in separated text or Parquet, whose rows can be read any number of times. Columns count from 0.
- * Its first rows show its form. Where they leave a question open, the rest of the file is asked, and then the user.
+ * A table in separated text or Parquet, whose rows can be read any number of times. Columns count from 0. Its first
+ * rows show its form. If they are ambiguous, the rest of the file decides, or else the user must.
  */
 public final class Table implements Closeable {
     static final int SAMPLE_ROWS = 500;
@@ -35,14 +35,14 @@ public final class Table implements Closeable {
     private static final Pattern UNIT_IN_NAME = Pattern.compile(
             "(\u00b0[CF]|%)|[(\\[](deg ?[CF]|[CFK]|m?[VA]|[hk]?Pa|mbar|ppm|lux|m/s|mm|dBm|k?Wh?)[)\\]]");
 
-    /** Of files that a shell takes as they are. */
+    /** File names that need no quoting in a shell. */
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_./-]+");
 
-    /** Takes the rows of a table in their order. */
+    /** Receives the rows of a table in their order. */
     public interface RowSink {
         void row(TableRow row) throws UsageException;
 
-        /** The header stands there again: two files were put together. */
+        /** The header appears again, because two files were concatenated. */
         default void header() {}
     }
 
@@ -182,7 +182,7 @@ public final class Table implements Closeable {
         return inName.find() ? inName.group(inName.group(1) == null ? 2 : 1) : "";
     }
 
-    /** Whether {@code --where} chooses the values of the column. To leave some out is no such choice. */
+    /** Whether {@code --where} selects values of the column. A condition that only excludes values does not count. */
     public boolean isFiltered(int column) {
         return filter.conditions().stream()
                 .anyMatch(condition -> condition.column() == column && !condition.isNegated());
@@ -195,7 +195,7 @@ public final class Table implements Closeable {
     /**
      * How these columns write their numbers.
      *
-     * @throws UsageException if the decimal mark is open
+     * @throws UsageException if the decimal mark is ambiguous
      */
     public NumberText numbers(List<Integer> columns) throws UsageException {
         List<String> chosen = format.sample().stream()
@@ -221,7 +221,7 @@ public final class Table implements Closeable {
      * The decimal mark: that of {@code --decimal-mark}, else the one that the numbers show.
      *
      * @param areFormatted whether the numbers were written for people, who group thousands
-     * @throws UsageException if it is open
+     * @throws UsageException if it is ambiguous
      */
     public char decimalMark(DecimalMarks marks, boolean areFormatted) throws UsageException {
         return options.decimalMark().isPresent()
@@ -302,7 +302,7 @@ public final class Table implements Closeable {
         return format.description();
     }
 
-    /** A shell command that sorts the rows by the text of a column; empty if the file is no text. */
+    /** A shell command that sorts the rows by the text of a column; empty if the file is not text. */
     public Optional<String> sortCommand(int column) {
         if (!(format instanceof DelimitedTable text) || text.layout().separator() == TextRecords.BLANK) {
             return Optional.empty();

@@ -7,11 +7,11 @@ import org.kingcobra.cli.UsageException;
 
 /** The part of a {@link Table} that depends on the file's format. */
 interface TableFormat {
-    /** Takes rows until it returns false. */
+    /** Receives rows until it returns false. */
     interface Visitor {
         boolean row(TableRow row) throws UsageException, IOException;
 
-        /** The header stands there again. */
+        /** The header appears again. */
         default void header() {}
     }
 
@@ -26,7 +26,7 @@ interface TableFormat {
     /** Whether cells of this column can be read. */
     boolean isReadable(int column);
 
-    /** Goes through the rows from the first. Only these columns need to have their cells. */
+    /** Reads the rows from the first. Only these columns need to have their cells. */
     void scan(Set<Integer> columns, Visitor visitor) throws UsageException, IOException;
 
     /** How far the current scan has come, from 0 to 100. */

@@ -40,7 +40,7 @@ record TableHeader(List<String> names, Origin origin, List<String> units) {
         return of(IntStream.rangeClosed(1, width).mapToObj(Integer::toString).toList(), Origin.NUMBERED);
     }
 
-    /** The column that the user means: by its name, else in any case of letters, else by its number from 1. */
+    /** The column that the user means: by its name, else ignoring case, else by its number from 1. */
     int column(String name) throws UsageException {
         if (names.contains(name)) {
             return names.indexOf(name);
@@ -53,15 +53,16 @@ record TableHeader(List<String> names, Origin origin, List<String> units) {
             return names.indexOf(alike.get(0));
         }
         if (alike.size() > 1) {
-            throw new UsageException("expected one column " + SafeText.of(name) + ", got " + alike.size()
-                    + ": write one of " + Table.quoted(alike));
+            throw new UsageException("the column is ambiguous: expected one column " + SafeText.of(name) + ", got "
+                    + alike.size() + ": write one of " + Table.quoted(alike));
         }
         Integer number = Ints.tryParse(name);
         if (number == null || number < 1 || number > names.size()) {
-            throw new UsageException("expected a column " + SafeText.of(name) + ", got " + Table.listed(names));
+            throw new UsageException(
+                    "unknown column: expected a column " + SafeText.of(name) + ", got " + Table.listed(names));
         }
         if (origin == Origin.ASSUMED) {
-            throw new UsageException("expected --header-line 0 if " + Table.quoted(names)
+            throw new UsageException("the header is unclear: give --header-line 0 if " + Table.quoted(names)
                     + " is a row, or the number of its line if it names the columns");
         }
         return number - 1;

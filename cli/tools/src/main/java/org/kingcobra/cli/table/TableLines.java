@@ -9,11 +9,11 @@ import java.nio.charset.Charset;
 import java.util.Arrays;
 
 /**
- * The lines of a table, one after the other, in memory that does not grow with them. A line ends with LF, CR or both. One that
- * is no UTF-8 is read as Windows-1252, which spreadsheets in Western Europe write.
+ * Reads the lines of a table in constant memory. A line ends with LF, CR or both. A line that is not UTF-8 is read as
+ * Windows-1252, which spreadsheets in Western Europe write.
  */
 final class TableLines {
-    /** Of a longer line only so much is kept. */
+    /** A longer line is truncated to this length. */
     static final int BYTES_MAX = 1 << 20;
 
     private static final Charset WINDOWS = Charset.forName("windows-1252");

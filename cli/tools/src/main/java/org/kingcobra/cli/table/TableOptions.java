@@ -7,7 +7,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.TimeText.DateOrder;
 import picocli.CommandLine.Option;
 
-/** The options that settle what a table leaves open. They are the same for every subcommand. */
+/** The options that resolve the ambiguities of a table. They are the same for every subcommand. */
 public final class TableOptions {
     private enum Mark {
         POINT,
@@ -17,29 +17,32 @@ public final class TableOptions {
     @Option(
             names = "--where",
             paramLabel = "NAME=VALUE",
-            description = "only rows whose column NAME holds VALUE, in which * stands for any text;"
-                    + " NAME!=VALUE leaves rows out; repeatable")
+            description = "keep only rows whose column NAME holds VALUE, in which * stands for any text; NAME!=VALUE "
+                    + "leaves rows out; repeatable")
     List<String> where = List.of();
 
     @Option(
             names = "--separator",
             paramLabel = "CHARACTER",
-            description = "what separates cells: one character, tab or blank (default: as the file shows)")
+            description = "the separator of cells: one character, tab or blank (default: detected)")
     private Optional<String> separator = Optional.empty();
 
     @Option(
             names = "--header-line",
             paramLabel = "N",
-            description = "the line with the names of the columns; 0 if there is none (default: as the file shows)")
+            description = "the line with the names of the columns; 0 if there is none (default: detected)")
     Optional<Integer> headerLine = Optional.empty();
 
-    @Option(names = "--decimal-mark", paramLabel = "MARK", description = "point or comma (default: as the file shows)")
+    @Option(
+            names = "--decimal-mark",
+            paramLabel = "MARK",
+            description = "the decimal mark: point or comma (default: detected)")
     private Optional<Mark> mark = Optional.empty();
 
     @Option(
             names = "--date-order",
             paramLabel = "ORDER",
-            description = "dmy, mdy or ymd: how 01/02/03 is read (default: as the file shows)")
+            description = "the order of a date such as 01/02/03: dmy, mdy or ymd (default: detected)")
     Optional<DateOrder> dateOrder = Optional.empty();
 
     /** Whether none of them is given. */
@@ -59,7 +62,7 @@ public final class TableOptions {
         });
         if (text.isPresent() && !text.get().matches("[^\"\\\\\r\n]")) {
             throw new UsageException(
-                    "expected one character, tab or blank as --separator, got " + SafeText.of(text.get()));
+                    "invalid --separator: expected one character, tab or blank, got " + SafeText.of(text.get()));
         }
         return text.map(given -> given.charAt(0));
     }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  *
  * @param line the number of its first line, or of the row in Parquet, from 1
  * @param cells by column, without blanks around them; a column that was not asked for may be empty
- * @param defect what was expected, if the row does not have the table's columns
+ * @param defect the error message, if the row does not have the table's columns
  */
 public record TableRow(long line, List<String> cells, Optional<String> defect) {
     /** The cell, which is empty if the row is too short. */

@@ -21,7 +21,7 @@ import org.kingcobra.cli.table.TextRecords.Fields;
  * @param linesAbove how many lines stand above the rows: a preamble, the header, and units
  */
 record TextLayout(char separator, TableHeader header, long headerLine, long linesAbove) {
-    /** Where two split the same lines alike, the first is meant: commas then are decimal marks. */
+    /** If two separators split the lines equally well, the first wins, and commas are decimal marks. */
     private static final List<Character> SEPARATORS = List.of('\t', ';', '|', ',');
 
     private static final int PREAMBLE_ROWS_MAX = 50;
@@ -39,7 +39,7 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
         String first = lines.stream()
                 .filter(line -> !line.isBlank())
                 .findFirst()
-                .orElseThrow(() -> new IOException("expected a table, found an empty file"))
+                .orElseThrow(() -> new IOException("the file is empty: expected a table"))
                 .strip();
         if (NO_TABLE.matcher(first).matches()) {
             throw new IOException("it is JSON, XML or Pajek text; export it as CSV or Parquet");
@@ -52,7 +52,7 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
             return atLine(lines, separator, options.headerLine.get());
         }
         if (records.isEmpty()) {
-            throw new IOException("expected a table, found only comments");
+            throw new IOException("the file has only comments: expected a table");
         }
         if (isGraph) {
             // the first line of Matrix Market holds the sizes
@@ -84,8 +84,8 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
         }
         List<String> names = line < 0 || line > lines.size() ? List.of() : names(lines.get(line - 1), separator);
         if (names.isEmpty()) {
-            throw new UsageException(
-                    "expected --header-line 0, or a line with names among the first " + lines.size() + ", got " + line);
+            throw new UsageException("invalid --header-line: expected 0, or a line with names among the first "
+                    + lines.size() + ", got " + line);
         }
         return new TextLayout(separator, TableHeader.of(names, Origin.NAMED), line);
     }
@@ -108,7 +108,9 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
         return records;
     }
 
-    /** The one that splits most lines alike. Blanks count only if they split twice as many. */
+    /**
+     * The separator that splits most lines into the same number of cells. Blanks win only if they split twice as many.
+     */
     private static char separator(List<String> lines) throws IOException {
         char best = ',';
         long most = 0;

@@ -13,7 +13,7 @@ import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 
 /**
- * Splits lines into records. A quoted cell may go on over several lines. A quote that never ends spoils only its own line.
+ * Splits lines into records. A quoted cell may span several lines. A quote that never ends spoils only its own line.
  * Empty lines, the annotations of InfluxDB, and the rulers and row counts of SQL shells are skipped.
  */
 final class TextRecords {

@@ -23,7 +23,7 @@ import org.kingcobra.cli.UsageException;
  * seconds, thousandths, millionths or billionths.
  *
  * @param order how 10/5/2025 is read
- * @param isOrderGuessed whether the cells leave that order open
+ * @param isOrderGuessed whether the cells leave that order ambiguous
  * @param zone of the first time; empty where times have none, which are then read as if clocks showed UTC
  * @param hasDate whether the first time has a date
  * @param hasClock whether the first time has hours
@@ -118,7 +118,10 @@ public record TimeText(
         return moment(text, order).map(Moment::instant);
     }
 
-    /** Nanoseconds since 1970; empty for what is no time, has a zone where the first had none, or none where it had one. */
+    /**
+     * Nanoseconds since 1970. The result is empty if the text is not a time, or differs from the first time in having a
+     * zone.
+     */
     public OptionalLong parse(String text) {
         Optional<Moment> moment = moment(text, order);
         if (moment.isEmpty() || moment.get().zone().isPresent() != zone.isPresent()) {
@@ -219,8 +222,8 @@ public record TimeText(
     /** Refuses dates whose order is a guess. Call it where the order changes the answer. */
     public void checkOrder(String columns) throws UsageException {
         if (isOrderGuessed) {
-            throw new UsageException("expected --date-order dmy, mdy or ymd: the dates in " + columns
-                    + " do not show which number is the day");
+            throw new UsageException("the dates in " + columns
+                    + " do not show which number is the day: give --date-order dmy, mdy or ymd");
         }
     }
 

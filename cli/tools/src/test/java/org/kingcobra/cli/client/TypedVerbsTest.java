@@ -101,7 +101,7 @@ class TypedVerbsTest {
     }
 
     @Test
-    void anErrorNamesTheFieldAndListsWhatExists() {
+    void anErrorNamesTheFieldAndListsTheAlternatives() {
         assertDialogue("""
                 call reserve {} => INVALID the group has no command or query "reserve"; .*: Reserve, Confirm, Restock, StockOf, .*zoo.\\*
                 call Echo {} => INVALID .*: zoo.Echo, Confirm, .*

@@ -61,13 +61,13 @@ class DemoCommandIT {
 
     @ParameterizedTest
     @CsvSource({
-        "--members 15, expected --members of 16 to 2048",
-        "--corrupt 0.34, expected --corrupt of 0 to 0.333",
-        "--corrupt NaN, expected --corrupt of 0 to 0.333",
-        "--html no/such/folder/page.html, expected a file that can be written",
-        "--rounds 0, expected --rounds of 1 to 700",
-        "--local --engine smart, expected --local or --engine",
-        "--rounds 9 --readings none.csv, expected --readings without"
+        "--members 15, invalid --members: expected 16 to 2048",
+        "--corrupt 0.34, invalid --corrupt: expected 0 to 0.333",
+        "--corrupt NaN, invalid --corrupt: expected 0 to 0.333",
+        "--html no/such/folder/page.html, cannot write",
+        "--rounds 0, invalid --rounds: expected 1 to 700",
+        "--local --engine smart, --local runs no engine",
+        "--rounds 9 --readings none.csv, --readings works only in the short story"
     })
     void wrongUsageIsRefusedBeforeAnythingStarts(String options, String message) {
         CommandRun run = demo(options);

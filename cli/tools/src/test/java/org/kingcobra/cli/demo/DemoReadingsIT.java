@@ -25,7 +25,7 @@ class DemoReadingsIT {
     private Path folder;
 
     @Test
-    void whatAFileMeasuredIsPlayedAndOnlyTheDrawnSensorIsCaught() throws IOException {
+    void aFilesReadingsArePlayedAndOnlyTheDrawnSensorIsCaught() throws IOException {
         List<String> lines = lines();
         lines.remove("r3,s5,19.7"); // it measured nothing then, and so cannot be the one that is drawn
         Path file = write(lines);
@@ -52,7 +52,7 @@ class DemoReadingsIT {
     }
 
     @Test
-    void fiftyRealSensorsHaveOneLiarAmongThem() {
+    void fiftyRealSensorsIncludeOneFaultySensor() {
         Path file = Path.of("")
                 .toAbsolutePath()
                 .resolve("../../../shared/data/intel-lab-temperature.csv")
@@ -81,14 +81,14 @@ class DemoReadingsIT {
     }
 
     @Test
-    void aFileInWhichSomebodyLiesAlreadyIsRefused() throws IOException {
+    void aFileThatAlreadyHasAnEquivocationIsRefused() throws IOException {
         List<String> lines = lines();
         lines.add("r1,s1,30");
         assertRefused(write(lines), "expected one reading of each sensor and round as the truth, got 2 of sensor s1");
     }
 
     @Test
-    void aFileWithoutRoomForLiesIsRefused() throws IOException {
+    void aFileWithoutAMarginForFalseReadingsIsRefused() throws IOException {
         List<String> lines = lines();
         lines.set(1, "r1,s0,300000000000");
         assertRefused(write(lines), "expected readings within 250000000000.000000 of zero");
@@ -100,7 +100,7 @@ class DemoReadingsIT {
                 new CommandRun(
                         ExitCode.USAGE,
                         "",
-                        "kingcobra: expected --readings FILE beside what chooses its columns and rows\n"),
+                        "kingcobra: the options for columns and rows need a file: add --readings FILE\n"),
                 demo("--half-width", "1"));
     }
 

@@ -127,11 +127,11 @@ class FlowCommandTest {
     void unusableInputIsExplained() throws IOException {
         Map.of(
                         file("a.parquet", "no Parquet at all"),
-                        "expected intact Parquet",
+                        "the Parquet data is damaged",
                         file("b.csv", "x,y\n1,2\n"),
                         "--columns",
                         file("c.csv", ""),
-                        "empty file",
+                        "the file is empty",
                         file("d.csv", "a,b,5\n"),
                         "--columns",
                         "absent.csv",

@@ -61,7 +61,7 @@ class PaymentExportsTest {
                 2025-06-03,max,eva,35,CHF,Failed
                 """;
         assertRefused(file, "--where currency=CHF");
-        assertRefused(file, "expected one currency", "--where", "currency=*");
+        assertRefused(file, "there are several currencies", "--where", "currency=*");
         assertEquals("eva>max:40", edges(file, "--where", "currency=CHF"));
         assertEquals("max>eva:35", edges(file, "--where", "status=Failed"));
         assertRefused(file, "meets --where", "--where", "currency=SEK");
@@ -87,7 +87,7 @@ class PaymentExportsTest {
                 "from,to,source currency,source amount,target currency,target amount\na,b,EUR,5,USD,6\nb,c,GBP,5,USD,7\n"
             })
     void currenciesAreFoundWhereverTheyStand(String file) throws IOException {
-        assertRefused(file, "expected one currency");
+        assertRefused(file, "there are several currencies");
     }
 
     @Test
@@ -243,7 +243,7 @@ class PaymentExportsTest {
 
     @ParameterizedTest
     @CsvSource({"reverse,a>b:9 b>a:2", "absolute,a>b:11", "skip,a>b:9"})
-    void theUserSaysWhatANegativeAmountMeans(String rule, String expected) throws IOException {
+    void theUserChoosesTheMeaningOfANegativeAmount(String rule, String expected) throws IOException {
         assertEquals(expected, edges("from,to,amount\na,b,9\na,b,(2)\n", "--negative", rule));
     }
 
@@ -351,7 +351,7 @@ class PaymentExportsTest {
     }
 
     @Test
-    void aBalanceIsNoPayment() throws IOException {
+    void aBalanceIsNotAPayment() throws IOException {
         CommandRun run = flow("Date,Description,Debit,Credit\n2025-03-01,Opening Balance,,900\n2025-03-02,Shop,4,\n");
         assertEquals(ExitCode.OK, run.status(), run::toString);
         assertHas(run, "volume:4,");
@@ -420,14 +420,14 @@ class PaymentExportsTest {
                 "step,type,amount,nameOrig,oldbalanceOrg,nameDest\n1,PAYMENT,9.5,C1,20.0,M1\n2,TRANSFER,3,C1,10.5,C2\n";
         assertHas(flow(steps, "--from", "2"), "volume:30,");
         assertRefused(steps, "--time-unit", "--from", "2026-01-01");
-        assertRefused("date,from,to,amount\n2025-03-01,a,b,1\n", "expected a date", "--from", "2026");
+        assertRefused("date,from,to,amount\n2025-03-01,a,b,1\n", "give a date", "--from", "2026");
         assertHas(flow("time,from,to\n900000000,a,b\n", "--time-unit", "s", "--until", "1999-01-01"), "volume:1,");
     }
 
     @Test
     void optionsForTablesAreNotIgnoredBesideALedger() throws IOException {
         String ledger = "tea:buy:#ff1f984d-ab18-4e69-9a3b-85ddd3c2cce7:10 - b,s - (b,s)#\n";
-        assertRefused(ledger, "expected a table", "--where", "payer=b");
+        assertRefused(ledger, "need a table", "--where", "payer=b");
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.fusion.service.ContractScore;
 
-/** What is said when rounds do not fuse. */
+/** Tests the advice for rounds that do not fuse. */
 class FuseAdviceTest {
     @TempDir
     private Path folder;
@@ -34,7 +34,7 @@ class FuseAdviceTest {
     }
 
     @Test
-    void theSmallestHalfWidthIsToldWithWhichNineOfTenRoundsFuse() throws IOException {
+    void theAdviceGivesTheSmallestHalfWidthThatFusesNineOfTenRounds() throws IOException {
         Path file = rooms();
         // four of five intervals have to meet: the rooms are 3 steps apart, in the ninth round 2.7 degrees
         assertTrue(
@@ -53,7 +53,7 @@ class FuseAdviceTest {
     }
 
     @Test
-    void nothingIsSaidWhereAllRoundsFuse() throws IOException {
+    void thereIsNoAdviceIfAllRoundsFuse() throws IOException {
         assertEquals(1, fuse(rooms(), "1", "2").err().lines().count());
     }
 
@@ -71,7 +71,7 @@ class FuseAdviceTest {
 
     // 50 thermometers as accurate as their data sheet says, in rooms that differ
     @Test
-    void theSensorsOfARealLaboratoryFuseWithWhatIsTold() {
+    void theSensorsOfARealLaboratoryFuseWithTheAdvisedOptions() {
         Path file = Path.of("")
                 .toAbsolutePath()
                 .resolve("../../../shared/data/intel-lab-temperature.csv")
@@ -112,7 +112,7 @@ class FuseAdviceTest {
     }
 
     private static Optional<BigDecimal> widthForAccusing(CommandRun run) {
-        return Pattern.compile("for accusing, take at least --half-width ([0-9.]+)")
+        return Pattern.compile("to avoid false accusations, take at least --half-width ([0-9.]+)")
                 .matcher(run.err())
                 .results()
                 .findFirst()

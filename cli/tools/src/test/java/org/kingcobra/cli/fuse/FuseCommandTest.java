@@ -21,7 +21,7 @@ class FuseCommandTest {
     @TempDir
     private Path folder;
 
-    // FUSION 3 and 6: the worked examples, to six places
+    // the worked examples of the fusion algorithm, to six places
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             delimiter = '|',
@@ -71,7 +71,7 @@ class FuseCommandTest {
     }
 
     @Test
-    void everyKindOfMalformedLineSaysWhatWasExpected() throws IOException {
+    void everyKindOfMalformedLineIsExplained() throws IOException {
         String good = "1,a,0,2\n1,b,0,2\n1,c,0,2\n";
         for (String bad : List.of(
                 "1,a,2,1",
@@ -95,7 +95,7 @@ class FuseCommandTest {
     }
 
     @Test
-    void aNumberThatIsNoneIsShownShortAndWithoutActingOnTheTerminal() throws IOException {
+    void aMalformedNumberIsShortenedAndEscaped() throws IOException {
         CommandRun run =
                 fuse("round,sensor,lo,hi\n1,a,0,2\n1,b,\u001b[31m,2\n1,c,0," + "9".repeat(60_000) + "\n", "--tau", "1");
         assertEquals(ExitCode.FOUND_WRONG, run.status());
@@ -115,8 +115,8 @@ class FuseCommandTest {
                 new CommandRun(
                         ExitCode.USAGE,
                         "",
-                        "kingcobra: expected --where once for each column, got column \"lab\" twice:"
-                                + " a row holds one value there\n"),
+                        "kingcobra: --where names the column \"lab\" twice, and a cell has only one value:"
+                                + " give --where once for each column\n"),
                 run);
         assertEquals(
                 ExitCode.OK,
@@ -133,7 +133,9 @@ class FuseCommandTest {
             assertTrue(engines.equals("smart, bftsmart"), engines);
             assertEquals(
                     new CommandRun(
-                            ExitCode.USAGE, "", "kingcobra: expected --engine of " + engines + "; got \"nosuch\"\n"),
+                            ExitCode.USAGE,
+                            "",
+                            "kingcobra: unknown --engine: expected one of " + engines + "; got \"nosuch\"\n"),
                     run);
         }
     }
@@ -203,7 +205,7 @@ class FuseCommandTest {
     }
 
     @Test
-    void wrongUsageSaysWhatWasExpectedAndPrintsNothing() throws IOException {
+    void wrongUsageIsExplainedAndPrintsNoResult() throws IOException {
         String file = "round,sensor,lo,hi\n1,a,0,2\n1,b,0,2\n";
         for (CommandRun run : List.of(
                 fuse(file, "--tau", "1"),

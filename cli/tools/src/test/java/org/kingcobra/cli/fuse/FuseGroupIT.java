@@ -19,7 +19,7 @@ class FuseGroupIT {
     private Path folder;
 
     @Test
-    void theGroupPrintsExactlyWhatTheLocalFusionPrints() throws IOException {
+    void theGroupAndTheLocalFusionPrintTheSame() throws IOException {
         Path file = Files.writeString(folder.resolve("readings.csv"), """
                 round,sensor,lo,hi
                 1,a,0,2
@@ -65,7 +65,7 @@ class FuseGroupIT {
     }
 
     @Test
-    void moreSensorsThanAGroupFusesAreRefusedWithTheWayOut() throws IOException {
+    void tooManySensorsForAGroupAreRefusedWithAdvice() throws IOException {
         StringBuilder content = new StringBuilder("round,sensor,lo,hi\n");
         for (int sensor = 0; sensor < 1_025; sensor++) {
             content.append("1,").append(sensor).append(",0,1\n");
@@ -76,7 +76,7 @@ class FuseGroupIT {
         assertEquals("", run.out());
         assertTrue(
                 run.err()
-                        .endsWith("kingcobra: expected at most 1024 sensors, which is what a group fuses, got 1025;"
+                        .endsWith("kingcobra: too many sensors: expected at most 1024 sensors in a group, got 1025;"
                                 + " --local fuses any number, without a group\n"),
                 run.err());
         assertEquals(

@@ -96,7 +96,7 @@ class LoggerExportsTest {
     }
 
     @Test
-    void aSensorInServiceThatSaysNothingStillCountsAgainstTau() throws IOException {
+    void aSilentSensorInServiceStillCountsAgainstTau() throws IOException {
         String file = "round,a,b,c,d,e\n1,1,1,1,1,1\n2,1,1,1,,\n3,1,1,1,1,1\n4,1,1,1,,\n";
         CommandRun run = fuse(file);
         assertEquals(List.of("FUSED:", "TOO_FEW_READINGS:", "FUSED:", "TOO_FEW_READINGS:"), outcomes(run));

@@ -55,7 +55,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void readingALongFileSaysHowFarItIs() throws IOException, UsageException {
+    void readingALongFileReportsProgress() throws IOException, UsageException {
         List<String> said = readSlowly(true).lines().toList();
         assertEquals(9, said.size());
         assertEquals("read 27 % of readings.csv", said.get(0));
@@ -63,11 +63,11 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void nothingIsSaidWhereNobodyWatches() throws IOException, UsageException {
+    void noProgressIsPrintedWithoutATerminal() throws IOException, UsageException {
         assertEquals("", readSlowly(false));
     }
 
-    /** On a machine on which a second passes between two looks at the clock. */
+    /** The clock advances by a second between two readings. */
     private String readSlowly(boolean watched) throws IOException, UsageException {
         Path file = Files.writeString(
                 folder.resolve("readings.csv"),

@@ -39,14 +39,14 @@ class ReadingFormatsTest {
     private Path folder;
 
     @Test
-    void aHistoryOfHomeAssistantNeedsOnlyWhatIsProposed() throws IOException {
+    void aHistoryOfHomeAssistantNeedsOnlyTheProposedOptions() throws IOException {
         CommandRun first = fuse(HOME_ASSISTANT);
         assertEquals(ExitCode.USAGE, first.status());
         assertEquals("", first.out());
         assertEquals(
                 List.of(
                         "kingcobra: read as: times in `last_changed`, sensors in `entity_id`, values in `state`",
-                        "kingcobra: expected --tau, how many sensors may be faulty, and --half-width, how far an honest"
+                        "kingcobra: an option is missing: expected --tau, how many sensors may be faulty, and --half-width, how far an honest"
                                 + " sensor may be from the truth; to begin with, try --tau 1 --half-width 0.1"),
                 first.err().lines().toList());
         assertFused(
@@ -103,7 +103,7 @@ class ReadingFormatsTest {
 
     // Home Assistant writes a line only when something changes
     @Test
-    void aReadingIsHeldForASensorThatSaysNothingUntilItSaysThatItIsGone() throws IOException {
+    void aSilentSensorsReadingIsHeldUntilItReportsAMissingValue() throws IOException {
         String file = """
                 time,sensor,value
                 2025-08-31T22:00Z,a,20
@@ -297,7 +297,7 @@ class ReadingFormatsTest {
     }
 
     @Test
-    void timesOfOneMomentAreOneRoundWhateverTheirZones() throws IOException {
+    void equalTimesInDifferentZonesAreOneRound() throws IOException {
         CommandRun run = fuse("""
                 time,sensor,value
                 2025-10-26T02:30+02:00,a,1
@@ -340,7 +340,7 @@ class ReadingFormatsTest {
     }
 
     @Test
-    void whatCannotBeToldApartIsAskedFor() throws IOException {
+    void anAmbiguityIsRefusedWithTheOptionThatResolvesIt() throws IOException {
         CommandRun run = fuse("""
                 time,room,floor,temperature,humidity
                 2025-08-31 22:00,hall,ground,21,55
@@ -348,13 +348,11 @@ class ReadingFormatsTest {
                 """, "--tau", "0", "--half-width", "1");
         assertEquals(ExitCode.USAGE, run.status());
         assertTrue(
-                run.err()
-                        .contains(
-                                "expected --sensor-column NAME for the sensor of each reading, one of `room`, `floor`"),
+                run.err().contains("give --sensor-column NAME for the sensor of each reading, one of `room`, `floor`"),
                 run.err());
     }
 
-    /** As somebody does who copies the options from the message. */
+    /** Runs with the options that the message proposes. */
     private CommandRun fuseAsProposed(String content) throws IOException {
         String message = fuse(content).err().strip();
         String marker = "to begin with, try ";

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 
-/** Honest sensors are not accused of what the labels of their rounds have done. */
+/** Ambiguous labels of rounds never lead to the accusation of an honest sensor. */
 class RepeatedReadingsTest {
     private static final String CLOCKS_BACK = """
             time,sensor,value
@@ -130,7 +130,7 @@ class RepeatedReadingsTest {
     }
 
     @Test
-    void twoFilesPutTogetherAccuseNobody() throws IOException {
+    void twoConcatenatedFilesAccuseNobody() throws IOException {
         String header = "round,sensor,value\n";
         String next = ROUNDS.replace(",2", ",3");
         assertNobodyAccused(fuse(header + ROUNDS + next), "LABEL_NOT_UNIQUE", "LABEL_NOT_UNIQUE");
@@ -157,7 +157,7 @@ class RepeatedReadingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1,d,25", "2,d,25"})
-    void oneSensorThatSaysTwoThingsInANumberedRoundIsAccusedWhereverTheLineStands(String line) throws IOException {
+    void aSensorWithTwoReadingsInANumberedRoundIsAccusedInAnyLineOrder(String line) throws IOException {
         CommandRun run = fuse("round,sensor,value\n" + ROUNDS + line + "\n");
         assertEquals(ExitCode.OK, run.status(), run.err());
         List<String> accusing =

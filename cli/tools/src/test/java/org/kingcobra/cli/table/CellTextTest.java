@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the cells of a table mean: numbers and times as people and programs write them. */
+/** Tests the parsing of cells: numbers and times as people and programs write them. */
 class CellTextTest {
     @ParameterizedTest
     @CsvSource(
@@ -58,7 +58,7 @@ class CellTextTest {
                 "1|",
                 "r7|"
             })
-    void aTimeIsOneMomentWhoeverWroteIt(String text, String moment) {
+    void allFormatsOfOneTimeGiveTheSameMoment(String text, String moment) {
         assertEquals(
                 Optional.ofNullable(moment).map(Instant::parse),
                 TimeText.of(List.of(text))
@@ -68,7 +68,7 @@ class CellTextTest {
 
     // 5/10 alone may be in May or in October, beside 5/25 it is in May
     @Test
-    void oneTimeTellsHowTheOthersAreWritten() {
+    void oneTimeDeterminesTheFormatOfTheOthers() {
         TimeText format =
                 TimeText.of(List.of("5/10/2025 14:30", "5/25/2025 14:30")).orElseThrow();
         assertEquals(
