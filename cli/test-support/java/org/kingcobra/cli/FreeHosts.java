@@ -11,7 +11,7 @@ import java.util.List;
 public final class FreeHosts {
     private FreeHosts() {}
 
-    /** As the option {@code --hosts} takes them. */
+    /** The addresses in the form of the option {@code --hosts}. */
     public static String four() throws IOException {
         return of(4);
     }

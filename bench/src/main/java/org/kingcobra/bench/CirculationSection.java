@@ -67,7 +67,7 @@ final class CirculationSection {
         int coins = budget.coins(benchRun.scale().coins());
         WindowPlan wanted = benchRun.scale().circulationPace();
         if (coins < Circulation.coinsMin(PEOPLE, way.transfersPerCommand)) {
-            throw new LoadFailedException("expected at least " + Circulation.coinsMin(PEOPLE, way.transfersPerCommand)
+            throw new LoadFailedException("too few coins: expected at least " + Circulation.coinsMin(PEOPLE, way.transfersPerCommand)
                     + " coins, got " + coins + ": raise --coins or the heap");
         }
         try (ReplicaGroup group = benchRun.group(way.clientOptions(), CoinHolders.ledger())) {

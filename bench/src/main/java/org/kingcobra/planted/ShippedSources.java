@@ -20,7 +20,7 @@ public final class ShippedSources {
             checkArgument(source != null, "expected the source of %s among the resources, at %s", type, path);
             return new String(source.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new UncheckedIOException("expected to read " + path, e);
+            throw new UncheckedIOException("cannot read " + path, e);
         }
     }
 }

@@ -56,7 +56,7 @@ final class MoneyInvariants implements Check {
                     "I5",
                     event,
                     "minted " + model.minted() + ", retired " + model.retired() + " and reaped " + model.reaped()
-                            + " by what was ordered, and the ledger says " + supply);
+                            + " by the ordered commands, but the ledger reports " + supply);
         }
     }
 

@@ -68,7 +68,7 @@ final class SensorInvariants implements Check {
         }
         Interval hull = hull(round.round());
         if (!hull.contains(fused.bounds())) {
-            add("I12", event, round + " lies beyond " + hull + ", what honest sensors have read");
+            add("I12", event, round + " lies beyond " + hull + ", the hull of the honest readings");
         }
         boolean isComplete = fused.present() == config.rules().sensors().size();
         long truth = Measurand.truth(round.round());

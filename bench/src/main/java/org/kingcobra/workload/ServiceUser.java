@@ -58,7 +58,7 @@ abstract class ServiceUser implements Actor {
             try {
                 readers.remove().read(reply);
             } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("expected the service's words, as f+1 replicas sent them", e);
+                throw new IllegalStateException("expected the service's reply, as f+1 replicas sent them", e);
             }
         }
     }

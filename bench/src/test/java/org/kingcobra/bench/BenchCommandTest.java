@@ -63,7 +63,7 @@ class BenchCommandTest {
         "--service org.kingcobra.shop.Inventory, implements Consumer<Client>",
         "--service org.kingcobra.shop.Inventory --operation java.lang.String, implements Consumer<Client>",
         "--service org.kingcobra.shop.Inventory --operation Missing, --class-path",
-        "--operation org.kingcobra.shop.Restocking, expected --service",
+        "--operation org.kingcobra.shop.Restocking, add --service",
         "--service org.kingcobra.shop.Inventory --only peers, with the parts summary"
     })
     void aServiceThatCannotBeMeasuredIsExplained(String options, String advice) {

@@ -30,7 +30,7 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.cli.StandardServices;
 
-/** The commands of the page on disputes print what it says, on four replicas with TLS and files. */
+/** The commands of the page on disputes print the documented output, on four replicas with TLS and files. */
 @Timeout(300)
 class ArbitrationIT {
     private static final Pattern STEP = Pattern.compile("(?m)^\\$ kingcobra (.*)\n(.*)|^    kingcobra (.*) &$");

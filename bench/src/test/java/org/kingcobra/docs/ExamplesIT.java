@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each program in {@code docs/examples} is short, uses the public API alone, and prints what its comments say. */
+/** Each program in {@code docs/examples} is short, uses the public API alone, and prints the output in its comments. */
 @Tag("smoke")
 class ExamplesIT {
     private static final Pattern PRINTS = Pattern.compile("// prints: (.*)");

@@ -27,7 +27,7 @@ import org.kingcobra.testing.ShareOfTries;
 /**
  * A drawn record type in two releases. One batch of them is compiled for each run of the tests.
  *
- * @param message what {@code protoc} has made of the newer release, in one printed file for the whole batch
+ * @param message the output of {@code protoc} for the newer release, in one printed file for the whole batch
  */
 public record DrawnType(String source, Class<?> older, Class<?> newer, Descriptor message) {
     private static final String SEED_PROPERTY = "kingcobra.types.seed";

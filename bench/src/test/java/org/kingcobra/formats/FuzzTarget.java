@@ -76,7 +76,7 @@ import org.kingcobra.request.MessageHeader;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** Our decoders. Each must return for any bytes, or throw only what it documents. */
+/** Our decoders. Each must return for any bytes, or throw only its documented exceptions. */
 public enum FuzzTarget {
     MESSAGE,
     TRANSFER,

@@ -87,7 +87,7 @@ final class TextGroup implements AutoCloseable {
         return as(name).execute(command, Optional.empty(), 0).toString();
     }
 
-    /** Of the replica that is furthest ahead. */
+    /** The value at the replica that is furthest ahead. */
     ReplicaGroup.ReplicaStatus status() {
         return IntStream.range(0, 4)
                 .mapToObj(group::status)

@@ -47,7 +47,7 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
             if (isEmpty()) {
                 return table();
             } else if (services.isEmpty()) {
-                throw new UsageException("expected --service CLASS with --operation");
+                throw new UsageException("--operation needs a service: add --service CLASS");
             } else if (operation == null) {
                 throw new UsageException("--service needs --operation CLASS: " + OPERATION
                         + ". Try: --service org.kingcobra.shop.Inventory --operation org.kingcobra.shop.Restocking");

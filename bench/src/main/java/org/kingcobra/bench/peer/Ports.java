@@ -22,7 +22,7 @@ final class Ports {
                 holdPair(held);
             }
             if (held.size() < 2 * replicas) {
-                throw new IOException("expected " + replicas + " pairs of free ports");
+                throw new IOException("too few free ports: expected " + replicas + " pairs of free ports");
             }
             for (int replica = 0; replica < replicas; replica++) {
                 hosts.add(replica, LOOPBACK, held.get(2 * replica).getLocalPort());

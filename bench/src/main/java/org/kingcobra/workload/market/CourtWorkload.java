@@ -12,8 +12,8 @@ import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**
- * Members who sell, buy, dispute and judge, with the shipped programs of the court. Among them are a cheating seller, a
- * rival who disputes everything, a corrupt arbiter and, in half of the groups, a double spender.
+ * Members that sell, buy, dispute and judge, with the shipped programs of the court. Among them are a cheating seller,
+ * a rival that disputes everything, a corrupt arbiter and, in half of the groups, a double spender.
  */
 public final class CourtWorkload extends ActivityWorkload {
     /** Two parties and a panel of two. An appeal needs eight clients. */

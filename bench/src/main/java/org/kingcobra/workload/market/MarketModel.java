@@ -189,7 +189,7 @@ final class MarketModel implements Model {
                 .isPresent();
         if (!signer.key().equals(slip.getReceiver()) || slip.getDeadlineMicros() <= nowMicros) {
             if (isPaid) {
-                wrong.add(signer + " was paid at " + nowMicros + " by a slip that is not hers, or too old");
+                wrong.add(signer + " was paid at " + nowMicros + " by a slip that names another receiver or has expired");
             }
             return;
         }
@@ -200,7 +200,7 @@ final class MarketModel implements Model {
             tally.count(Kind.SLIPS);
             settle(aside, signer, "by a slip");
         } else if (open.containsKey(aside)) {
-            wrong.add("a slip is not honoured whose coins are set aside: " + slip + reply);
+            wrong.add("a slip is not honoured although its coins are set aside: " + slip + reply);
         }
     }
 
@@ -210,7 +210,7 @@ final class MarketModel implements Model {
         if (deal == null) {
             wrong.add("an escrow ended that was not open, at " + nowMicros);
         } else if (!signer.equals(isRelease ? deal.payer() : deal.payee())) {
-            wrong.add(signer + " ended an escrow that is for somebody else to end");
+            wrong.add(signer + " ended an escrow that only another party may end");
         } else {
             settle(id, isRelease ? deal.payee() : deal.payer(), isRelease ? "by a release" : "by a refund");
         }

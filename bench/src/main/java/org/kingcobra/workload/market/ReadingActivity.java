@@ -11,7 +11,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
-/** Readings that a sensor signs to one receiver, who compares them with the order. A cheat signs another value. */
+/** Readings that a sensor signs to one receiver, which compares them with the order. A cheat signs another value. */
 final class ReadingActivity implements Activity {
     /** A reading that the group has ordered. */
     record Standing(FusionConfig config, Reading reading) {}

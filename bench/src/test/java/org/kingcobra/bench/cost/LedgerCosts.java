@@ -243,7 +243,7 @@ public final class LedgerCosts {
                 .toList();
     }
 
-    /** Of the i-th coin in the order in which they are named. */
+    /** The serial number of the i-th coin that a command names. */
     private static Spend spend(int i, int hop, ClientId receiver) {
         return new Spend(new CoinId(1 + i * STRIDE % COINS), hop, receiver);
     }

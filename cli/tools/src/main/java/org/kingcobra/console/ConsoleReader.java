@@ -48,7 +48,7 @@ import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
- * Reads snapshots of one group, with queries only. It keeps what cannot change, so a later read fetches only new
+ * Reads snapshots of one group, with queries only. It keeps the immutable records, so a later read fetches only new
  * convictions and new hops. It is for one thread.
  */
 public final class ConsoleReader {

@@ -54,7 +54,7 @@ final class KeyNames {
         return of(key, chosen.getOrDefault(key, ""));
     }
 
-    /** With another untrusted name, which is used unless the operator has named the key. */
+    /** Names a key with a further untrusted name, which is used unless the operator has named the key. */
     Html of(ClientId key, String chosenName) {
         Html name = isTrusted(key)
                 ? Html.of("<b><bdi>{}</bdi></b> ", trusted.getOrDefault(key, ""))

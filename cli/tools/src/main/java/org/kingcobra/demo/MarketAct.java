@@ -140,7 +140,7 @@ final class MarketAct {
                 "poor goods " + order.number);
     }
 
-    /** The market refuses orders to a suspended seller, who then gets no more. */
+    /** The market refuses orders to a suspended seller, which then gets no more. */
     private List<Trade> place(List<Order> wanted) {
         fillWallets(wanted);
         List<Answer<ServiceRequest>> answers = ParticipantKeys.together(wanted, this::send);

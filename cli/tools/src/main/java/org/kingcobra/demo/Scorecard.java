@@ -106,12 +106,12 @@ public record Scorecard(List<Row> offences, long honestObservations) {
         return new Row(offence, isProvable, List.copyOf(delays), List.copyOf(missed), wronged);
     }
 
-    /** Convictions by proof of somebody who has not committed the offence. */
+    /** Convictions by proof of a member that has not committed the offence. */
     public int falseProofs() {
         return wronged(offences.stream().filter(Row::isProvable));
     }
 
-    /** Convictions by a test of somebody who has not committed the offence. */
+    /** Convictions by a test of a member that has not committed the offence. */
     public int falseAlarms() {
         return wronged(offences.stream().filter(row -> !row.isProvable));
     }

@@ -48,7 +48,7 @@ public record SensorField(
         checkArgument(truth.size() == sensors.size(), "expected readings of %s, got %s", sensors, truth.size());
         checkArgument(rounds.size() == ROUNDS, "expected %s rounds, got %s", ROUNDS, rounds);
         for (List<Optional<Interval>> one : truth) {
-            checkArgument(one.size() == ROUNDS, "expected a place for each round, got %s", one);
+            checkArgument(one.size() == ROUNDS, "expected an entry for each round, got %s", one);
         }
         checkArgument(
                 readings(truth).allMatch(reading -> reading.lo() >= -REACH_MAX && reading.hi() <= REACH_MAX),

@@ -21,11 +21,11 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
 
 /**
- * Where the services run: on an embedded group, or in the calling thread. Time stands still until the demo moves it.
+ * Runs the services on an embedded group, or in the calling thread. Time stands still until the demo moves it.
  *
  * @param group empty in the calling thread
  * @param clock sets the agreed time
- * @param audit lists all that is wrong in the ledger's books
+ * @param audit lists the errors in the ledger's books
  */
 record ServiceHost(
         Optional<ReplicaGroup> group,

@@ -96,7 +96,7 @@ public final class HtmlReport {
         page.append("</tr>\n");
     }
 
-    /** A value for people, not yet escaped: digits are grouped, and long lists and public keys are shortened. */
+    /** A value for display, not yet escaped: digits are grouped, and long lists and public keys are shortened. */
     public static String cell(Object value) {
         if (value instanceof List<?> list) {
             String names = list.stream().limit(NAMES_MAX).map(HtmlReport::cell).collect(Collectors.joining(", "));

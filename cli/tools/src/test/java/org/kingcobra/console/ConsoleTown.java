@@ -60,7 +60,7 @@ import org.kingcobra.request.RequestService;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
 
-/** Members who trade, cheat and judge through public clients, so that a console has something to show. */
+/** Members that trade, cheat and judge through public clients, so that a console has something to show. */
 public final class ConsoleTown {
     /** Markup, a request to another origin, and a mark that turns the direction of text. */
     public static final String HOSTILE = "'\"><img src=//192.0.2.1/x onerror=document.title=1>\u202eecila";

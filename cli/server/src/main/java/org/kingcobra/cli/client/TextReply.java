@@ -11,7 +11,7 @@ record TextReply(Kind kind, String text) {
         OK,
         /** It had no effect. Under a request id, it never will. */
         REFUSED,
-        /** It ended with an error, and what it changed stands. */
+        /** It ended with an error, and its changes stand. */
         FAILED,
         /** This attempt was not understood or not allowed, and had no effect. */
         INVALID,
@@ -39,7 +39,7 @@ record TextReply(Kind kind, String text) {
         return quoted.append('"').toString();
     }
 
-    /** As one line. */
+    /** Formats the reply as one line. */
     @Override
     public String toString() {
         return kind + " " + text.replace("\n", "; ");

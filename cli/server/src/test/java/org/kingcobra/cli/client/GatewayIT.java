@@ -119,7 +119,7 @@ class GatewayIT {
         return socket;
     }
 
-    /** As {@code nc -N} does it. */
+    /** Sends the text and closes its output, as {@code nc -N} does. */
     private static List<String> talk(LineServer server, String text) throws IOException {
         try (Socket socket = connect(server)) {
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));

@@ -12,7 +12,7 @@ import org.kingcobra.demo.InvariantCheck;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
 
-/** The demo's report for people. A file of readings names its sensors and rounds, so each line is escaped. */
+/** The demo's report as text. A file of readings names its sensors and rounds, so each line is escaped. */
 final class DemoText {
     private static final int COLUMNS = 116;
     private static final String INDENT = "   ";

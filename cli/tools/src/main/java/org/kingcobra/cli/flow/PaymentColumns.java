@@ -42,7 +42,7 @@ final class PaymentColumns {
         }
     }
 
-    /** The values of a column that tells the direction of each row. */
+    /** The values of a column that gives the direction of each row. */
     static final String OUT = "(?i)debit|dbit|dr|d|s|soll|af|out|outgoing|withdrawal|sent|ausgang";
 
     static final String IN = "(?i)credit|crdt|cr|c|h|haben|bij|in|incoming|deposit|received|eingang";

@@ -12,7 +12,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.CellKind;
 import org.kingcobra.cli.table.Table;
 
-/** Finds the columns of a table: those that were asked for, else by usual names, else by what they hold. */
+/** Finds the columns of a table: by the user's options, else by usual names, else by their contents. */
 final class ColumnGuess {
     private static final String ROUND = "round";
     private static final List<String> TIMES = List.of(

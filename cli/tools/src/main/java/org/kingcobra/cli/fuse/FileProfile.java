@@ -228,8 +228,9 @@ final class FileProfile implements ReadingsFile.Sink {
     }
 
     /**
-     * The finest scale on which every point that may qualify is a legal end. Such a point lies in the readings of more than tau
-     * sensors, so the sensor that comes after tau others limits it, and tau faulty ones cannot make the scale coarse.
+     * The finest scale on which every point that may qualify is a legal end. Such a point lies in the readings of more
+     * than tau sensors. So the sensor with the (tau+1)-th largest readings limits the scale, and tau faulty sensors
+     * cannot make it coarse.
      */
     UnitScale scale(int tau) {
         int digits = -after(tau, facts -> -facts.digits);

@@ -36,7 +36,7 @@ record UnitScale(int decimals, int places) {
         return number.setScale(decimals, rounding).unscaledValue().longValueExact();
     }
 
-    /** With {@link #places} decimals, never a negative zero. */
+    /** Formats a value with {@link #places} decimals, and never as a negative zero. */
     String format(long units, RoundingMode rounding) {
         return BigDecimal.valueOf(units, decimals).setScale(places, rounding).toPlainString();
     }

@@ -104,7 +104,7 @@ public final class SourceFile implements Closeable {
         return name;
     }
 
-    /** How much of it has been read since {@link #text()}. */
+    /** The part of the input that has been read since {@link #text()}. */
     int percentRead() throws IOException {
         return bytes == 0 ? 100 : (int) (100 * content.position() / bytes);
     }

@@ -15,7 +15,7 @@ import org.kingcobra.cli.UsageException;
  * @param units by column, from a row of units; empty if there is none
  */
 record TableHeader(List<String> names, Origin origin, List<String> units) {
-    /** Where the names come from. */
+    /** The origin of the names. */
     enum Origin {
         /** The file names its columns. */
         NAMED,

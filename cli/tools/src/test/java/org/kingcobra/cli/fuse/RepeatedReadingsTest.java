@@ -83,7 +83,7 @@ class RepeatedReadingsTest {
             value += 10;
         }
         assertNobodyAccused(fuse(file.toString()), "FUSED", "LABEL_NOT_UNIQUE", "LABEL_NOT_UNIQUE", "FUSED");
-        // of an interval the last reading counts, unless nobody can say which is the last
+        // the last reading of an interval counts, unless the order is ambiguous
         assertNobodyAccused(
                 fuse(file.toString(), "--every", "30m"), "FUSED", "LABEL_NOT_UNIQUE", "LABEL_NOT_UNIQUE", "FUSED");
     }
