@@ -12,6 +12,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.fuse.Engines;
 import org.kingcobra.cli.fuse.MeasuredField;
 import org.kingcobra.cli.fuse.ReadingOptions;
 import org.kingcobra.demo.Cloud;

@@ -11,7 +11,6 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.cli.demo.Engines;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;

@@ -1,4 +1,4 @@
-package org.kingcobra.cli.demo;
+package org.kingcobra.cli.fuse;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
