@@ -67,8 +67,9 @@ final class CirculationSection {
         int coins = budget.coins(benchRun.scale().coins());
         WindowPlan wanted = benchRun.scale().circulationPace();
         if (coins < Circulation.coinsMin(PEOPLE, way.transfersPerCommand)) {
-            throw new LoadFailedException("too few coins: expected at least " + Circulation.coinsMin(PEOPLE, way.transfersPerCommand)
-                    + " coins, got " + coins + ": raise --coins or the heap");
+            throw new LoadFailedException(
+                    "too few coins: expected at least " + Circulation.coinsMin(PEOPLE, way.transfersPerCommand)
+                            + " coins, got " + coins + ": raise --coins or the heap");
         }
         try (ReplicaGroup group = benchRun.group(way.clientOptions(), CoinHolders.ledger())) {
             Pipeline load = way.load(group, coins);

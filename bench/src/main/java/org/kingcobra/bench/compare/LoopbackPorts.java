@@ -26,7 +26,8 @@ final class LoopbackPorts {
                 .boxed()
                 .toList();
         if (ports.size() < count) {
-            throw new LoadFailedException("too few free ports: expected " + count + " free ports from " + FIRST + " on");
+            throw new LoadFailedException(
+                    "too few free ports: expected " + count + " free ports from " + FIRST + " on");
         }
         return ports;
     }

@@ -189,7 +189,8 @@ final class MarketModel implements Model {
                 .isPresent();
         if (!signer.key().equals(slip.getReceiver()) || slip.getDeadlineMicros() <= nowMicros) {
             if (isPaid) {
-                wrong.add(signer + " was paid at " + nowMicros + " by a slip that names another receiver or has expired");
+                wrong.add(
+                        signer + " was paid at " + nowMicros + " by a slip that names another receiver or has expired");
             }
             return;
         }

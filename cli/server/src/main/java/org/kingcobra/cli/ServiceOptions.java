@@ -203,7 +203,8 @@ public final class ServiceOptions {
                     ? explained
                     : new IllegalArgumentException("it threw " + cause, cause);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException("it cannot be instantiated: expected a public class with a public constructor: " + e, e);
+            throw new IllegalArgumentException(
+                    "it cannot be instantiated: expected a public class with a public constructor: " + e, e);
         }
     }
 }

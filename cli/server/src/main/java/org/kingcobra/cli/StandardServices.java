@@ -87,8 +87,8 @@ public final class StandardServices {
      */
     public static List<Mount> mounts(Map<String, String> settings) throws UsageException {
         if (!settings.keySet().equals(Set.copyOf(SETTINGS))) {
-            throw new UsageException(
-                    SafeText.line("the service settings in group.yaml are wrong: expected " + SETTINGS + ", got " + settings.keySet()));
+            throw new UsageException(SafeText.line("the service settings in group.yaml are wrong: expected " + SETTINGS
+                    + ", got " + settings.keySet()));
         }
         ClientId authority = setting(settings, AUTHORITY, StandardServices::key);
         ClientId mint = setting(settings, MINT, StandardServices::key);

@@ -60,9 +60,11 @@ record PaymentTimes(
         }
         Optional<TimeText> times = table.times(columns).filter(TimeText::hasDate);
         if (times.isEmpty() && areNeeded) {
-            throw new UsageException("the times are unreadable: expected dates such as 2026-01-31 14:00, or numbers, in " + table.names(columns)
-                    + ", whose first cell is " + SafeText.of(cells.get(0))
-                    + ": see --date-order, or choose another column with --columns time=NAME");
+            throw new UsageException(
+                    "the times are unreadable: expected dates such as 2026-01-31 14:00, or numbers, in "
+                            + table.names(columns)
+                            + ", whose first cell is " + SafeText.of(cells.get(0))
+                            + ": see --date-order, or choose another column with --columns time=NAME");
         }
         if (times.isPresent() && areNeeded) {
             times.get().checkOrder(table.names(columns));

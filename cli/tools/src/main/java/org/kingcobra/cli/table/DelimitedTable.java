@@ -147,7 +147,8 @@ final class DelimitedTable implements TableFormat {
             return new TableRow(
                     fields.line(),
                     List.of(),
-                    Optional.of("expected a row or a comment, got a line that may be both: quote its first cell, or delete it"));
+                    Optional.of(
+                            "expected a row or a comment, got a line that may be both: quote its first cell, or delete it"));
         }
         if (isWhole(fields, width)) {
             return new TableRow(fields.line(), cells, Optional.empty());

@@ -127,10 +127,11 @@ final class ParquetTable implements TableFormat {
         List<Integer> chosen = columns.stream().sorted().toList();
         for (int column : chosen) {
             if (!isReadable(column)) {
-                throw new UsageException(SafeText.line("a column has an unsupported type: expected numbers, times or text in the column `"
-                        + header.names().get(column) + "`, got "
-                        + schema.getType(column).toString().replaceAll("\\s+", " ")
-                        + ": choose another column, or select its parts when you export"));
+                throw new UsageException(SafeText.line(
+                        "a column has an unsupported type: expected numbers, times or text in the column `"
+                                + header.names().get(column) + "`, got "
+                                + schema.getType(column).toString().replaceAll("\\s+", " ")
+                                + ": choose another column, or select its parts when you export"));
             }
         }
         MessageType wanted = new MessageType(
