@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the command line and copies its jars into a new folder. A host then needs Java alone:
-#     java -cp 'FOLDER/*' org.kingcobra.server.KingCobra version
+# Copies the jars of all commands into a new folder, for simulations on other machines. These then need Java alone:
+#     java -cp 'FOLDER/*' org.kingcobra.launcher.Launcher sim run
 set -euo pipefail
 
 target=${1:?expected a folder that does not exist yet}

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.launcher.Launcher;
-import org.kingcobra.server.KingCobra;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import picocli.CommandLine;
@@ -180,9 +179,11 @@ class DeploymentTest {
     @Test
     void unitAndImageStartTheRealCommand() throws IOException {
         String unit = text("kingcobra@.service").replace("\\\n", "").replace("%i", "2");
-        Matcher command = Pattern.compile(KingCobra.class.getName() + " +(.*)").matcher(unit);
+        Matcher command =
+                Pattern.compile("ExecStart=/opt/kingcobra/bin/kingcobra +(.*)").matcher(unit);
         assertTrue(command.find());
         assertParses(Splitter.on(' ').splitToStream(command.group(1)));
-        assertTrue(text("Containerfile").contains('"' + KingCobra.class.getName() + '"'));
+        assertTrue(text("Containerfile").contains("ENTRYPOINT [\"/opt/kingcobra/bin/kingcobra\"]"));
+        assertTrue(text("simulation.Containerfile").contains('"' + Launcher.class.getName() + '"'));
     }
 }

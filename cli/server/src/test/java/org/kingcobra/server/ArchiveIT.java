@@ -1,0 +1,102 @@
+package org.kingcobra.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.base.Splitter;
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.cli.FreeHosts;
+
+/** Unpacks the server's archive and runs a group with nothing else. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ArchiveIT {
+    private static final int JARS_MAX = 40;
+    private static final long BYTES_MAX = 31_000_000;
+    private static final Pattern FOREIGN =
+            Pattern.compile("(org/kingcobra/(bench|sim|planted|workload|demo|picture|mac/economy)"
+                    + "|bftsmart|org/(jgrapht|ojalgo|openjdk|apache/parquet))/.*|.*\\.java");
+
+    private final Path folder;
+
+    ArchiveIT(@TempDir Path folder) throws IOException, InterruptedException {
+        this.folder = folder;
+        output(new ProcessBuilder("tar", "-xzf", System.getProperty("kingcobra.archive"), "-C", folder.toString()));
+    }
+
+    private static String output(ProcessBuilder command) throws IOException, InterruptedException {
+        Process process = command.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
+        return output;
+    }
+
+    private ProcessBuilder kingcobra(String arguments) {
+        ProcessBuilder command =
+                new ProcessBuilder(folder.resolve("kingcobra/bin/kingcobra").toString()).directory(folder.toFile());
+        command.command().addAll(Splitter.on(' ').splitToList(arguments));
+        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        command.environment().put("KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+        return command;
+    }
+
+    @Test
+    void theArchiveIsSmallAndHasNoBenchmarkSimulatorOrAnalysis() throws IOException {
+        List<Path> jars = MoreFiles.listFiles(folder.resolve("kingcobra/lib"));
+        long bytes = 0;
+        for (Path jar : jars) {
+            bytes += Files.size(jar);
+            try (ZipFile zip = new ZipFile(jar.toFile())) {
+                assertEquals(
+                        Optional.empty(),
+                        zip.stream()
+                                .map(ZipEntry::getName)
+                                .filter(FOREIGN.asMatchPredicate())
+                                .findAny(),
+                        jar::toString);
+            }
+        }
+        assertTrue(jars.size() <= JARS_MAX, jars::toString);
+        assertTrue(bytes <= BYTES_MAX, bytes + " bytes");
+    }
+
+    @Test
+    void aReplicaOfTheArchiveServesClientsAndMetrics() throws IOException, InterruptedException {
+        List<String> hosts = Splitter.on(',').splitToList(FreeHosts.of(2));
+        output(kingcobra("init --dir . --replicas 1 --hosts " + hosts.get(0)));
+        Process replica = kingcobra("replica --config group.yaml --id 0 --monitor " + hosts.get(1))
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("replica.log").toFile())
+                .start();
+        try {
+            assertEquals(
+                    "minted=3 to=alice coins=1-3\n",
+                    output(kingcobra("client --config group.yaml --timeout 120 --as mint mint 3 alice")));
+            URL metrics = URI.create("http://" + hosts.get(1) + "/metrics").toURL();
+            try (InputStream body = metrics.openConnection(Proxy.NO_PROXY).getInputStream()) {
+                String scraped = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+                assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
+            }
+        } finally {
+            replica.destroy();
+            replica.waitFor();
+        }
+    }
+}
