@@ -94,6 +94,8 @@
         <!-- the modules with commands name the folder of their shared test classes here -->
         <test.support.commands>${project.build.testSourceDirectory}</test.support.commands>
         <checkstyle.skip>true</checkstyle.skip>
+        <!-- the phase in which cli/server builds its archive -->
+        <archive.phase>none</archive.phase>
         <!-- a compiler argument cannot be empty, so this one repeats a default -->
         <errorprone.argument>-implicit:class</errorprone.argument>
         <errorprone.enabled>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.*generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.enabled>
@@ -362,7 +364,7 @@
             </dependency>
             <dependency>
                 <groupId>com.tngtech.archunit</groupId>
-                <artifactId>archunit-junit5</artifactId>
+                <artifactId>archunit</artifactId>
                 <version>${archunit.version}</version>
             </dependency>
             <dependency>
@@ -413,11 +415,6 @@
         <dependency>
             <groupId>net.jqwik</groupId>
             <artifactId>jqwik</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.tngtech.archunit</groupId>
-            <artifactId>archunit-junit5</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -737,6 +734,7 @@
                 <test.tries.percent>100</test.tries.percent>
                 <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
                 <checkstyle.skip>false</checkstyle.skip>
+                <archive.phase>package</archive.phase>
                 <errorprone.argument>${errorprone.enabled}</errorprone.argument>
             </properties>
             <build>
@@ -753,6 +751,7 @@
                 <test.tries.percent>100</test.tries.percent>
                 <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
                 <checkstyle.skip>false</checkstyle.skip>
+                <archive.phase>package</archive.phase>
                 <errorprone.argument>${errorprone.enabled}</errorprone.argument>
             </properties>
             <build>
@@ -777,6 +776,15 @@
                     </plugin>
                 </plugins>
             </build>
+        </profile>
+        <profile>
+            <!-- the server's archive, without the tests: docs/deploy/README.md -->
+            <id>archive</id>
+            <properties>
+                <archive.phase>package</archive.phase>
+                <maven.test.skip>true</maven.test.skip>
+                <spotless.check.skip>true</spotless.check.skip>
+            </properties>
         </profile>
         <profile>
             <!-- builds and starts applications beside what people use: docs/testing.md -->
