@@ -1,5 +1,6 @@
 package org.kingcobra.bft.idempotency;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.Optional;
@@ -37,27 +38,53 @@ public final class RequestIds {
      * @throws ResultForgottenException for a repeat whose first answer had more than {@value IdempotencyService#OUTCOME_BYTES_MAX} bytes
      */
     public static <R> R call(Client client, String id, Command<R> command) {
-        ExecuteOnce attempt = attempt(id, command);
-        Reply first = client.execute(NamedRequest.TAG, NamedRequest.payloadOf(attempt));
+        return NamedRequest.answer(command, execute(client, id, NamedRequest.TAG, NamedRequest.payloadOf(command)))
+                .orThrow();
+    }
+
+    /**
+     * As {@link #call}, for a command as {@link Client#execute(int, ByteString)} takes it. A refusal is returned, not thrown.
+     *
+     * @throws ResultForgottenException as {@link #call} does
+     */
+    public static Reply execute(Client client, String id, int service, ByteString payload) {
+        ExecuteOnce attempt = attempt(id, service, payload);
+        Reply first = executeUntilKnown(client, NamedRequest.payloadOf(attempt));
         Reply last = refusalToRecord(attempt, first)
-                .map(record -> client.execute(NamedRequest.TAG, record))
+                .map(record -> executeUntilKnown(client, record))
                 .orElse(first);
-        return answer(command, attempt, last).orThrow();
+        return outcome(attempt, last);
     }
 
     /** As {@link #call}, without waiting. A refusal is an {@link Answer} too. */
     public static <R> CompletableFuture<Answer<R>> submit(Client client, String id, Command<R> command) {
-        ExecuteOnce attempt = attempt(id, command);
-        return client.submit(NamedRequest.TAG, NamedRequest.payloadOf(attempt))
+        ExecuteOnce attempt = attempt(id, NamedRequest.TAG, NamedRequest.payloadOf(command));
+        return submitUntilKnown(client, NamedRequest.payloadOf(attempt))
                 .thenCompose(first -> refusalToRecord(attempt, first)
-                        .map(record -> client.submit(NamedRequest.TAG, record))
+                        .map(record -> submitUntilKnown(client, record))
                         .orElse(CompletableFuture.completedFuture(first)))
-                .thenApply(last -> answer(command, attempt, last));
+                .thenApply(last -> NamedRequest.answer(command, outcome(attempt, last)));
     }
 
-    private static ExecuteOnce attempt(String id, Command<?> command) {
-        ByteString payload = NamedRequest.payloadOf(command);
-        return new ExecuteOnce(new IdempotencyKey(id, Digest.of(payload), 0), "", NamedRequest.TAG, payload);
+    /** If the reply to an attempt is forgotten, its effect says nothing about the command within it. A repeat gets the outcome. */
+    private static Reply executeUntilKnown(Client client, ByteString payload) {
+        try {
+            return client.execute(NamedRequest.TAG, payload);
+        } catch (ResultForgottenException e) {
+            return executeUntilKnown(client, payload);
+        }
+    }
+
+    private static CompletableFuture<Reply> submitUntilKnown(Client client, ByteString payload) {
+        return client.submit(NamedRequest.TAG, payload)
+                .exceptionallyCompose(failure ->
+                        Throwables.getCausalChain(failure).stream().anyMatch(ResultForgottenException.class::isInstance)
+                                ? submitUntilKnown(client, payload)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    private static ExecuteOnce attempt(String id, int service, ByteString payload) {
+        return new ExecuteOnce(new IdempotencyKey(id, Digest.of(payload), 0), "", service, payload);
     }
 
     /**
@@ -81,12 +108,12 @@ public final class RequestIds {
     }
 
     /** Both commands of the service answer with an outcome. */
-    private static <R> Answer<R> answer(Command<R> command, ExecuteOnce attempt, Reply reply) {
+    private static Reply outcome(ExecuteOnce attempt, Reply reply) {
         Optional<Outcome> outcome = NamedRequest.answer(attempt, reply).value();
         if (outcome.isPresent() && outcome.get().isResultDropped()) {
             throw new ResultForgottenException(
                     outcome.get().operation(), outcome.get().reply().effective());
         }
-        return NamedRequest.answer(command, outcome.map(Outcome::reply).orElse(reply));
+        return outcome.map(Outcome::reply).orElse(reply);
     }
 }

@@ -4,13 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.reflect.Reflection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.model.ClientId;
@@ -84,6 +90,29 @@ class RequestIdsTest {
         assertEquals(
                 reason, RequestIds.submit(alice, "b", command).join().status().name());
         assertEquals("2" + how, RequestIds.call(alice, "c", command));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRefusalWhoseReplyIsForgottenIsStillARefusal(boolean waits) {
+        AtomicBoolean forgets = new AtomicBoolean(true);
+        Client forgetful = Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
+            Object reply = method.invoke(alice, arguments);
+            if (!forgets.getAndSet(false)) {
+                return reply;
+            }
+            ResultForgottenException forgotten = new ResultForgottenException(new OperationId(ALICE, 1), true);
+            if (waits) {
+                throw forgotten;
+            }
+            return CompletableFuture.failedFuture(forgotten);
+        });
+        Count command = new Count("handler");
+        assertTrue(
+                waits
+                        ? RequestIds.execute(forgetful, "a", NamedRequest.TAG, NamedRequest.payloadOf(command))
+                                .is(Refusal.BY_HANDLER)
+                        : RequestIds.submit(forgetful, "a", command).join().is(Refusal.BY_HANDLER));
     }
 
     @Test

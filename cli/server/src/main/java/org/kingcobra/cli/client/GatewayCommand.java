@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "gateway",
         description = {
-            "Takes REQUEST lines from TCP or from a broker's queue.",
+            "Takes requests as HTTP and JSON, as lines from TCP, or from a broker's queue.",
             "The key of --as signs the requests of all senders."
         },
         mixinStandardHelpOptions = true)
@@ -43,10 +44,13 @@ public final class GatewayCommand implements Callable<Integer> {
     @Mixin
     private ConnectionOptions connection;
 
+    @Mixin
+    private HttpOptions http;
+
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "the TCP address to listen on (default without --broker: 127.0.0.1:7600)")
+            description = "the TCP address for text lines (default without --http and --broker: 127.0.0.1:7600)")
     private @Nullable String listen;
 
     @Option(names = "--insecure-remote", description = "accept a --listen beyond loopback, without TLS or login")
@@ -81,6 +85,7 @@ public final class GatewayCommand implements Callable<Integer> {
         Set<Verb> allowed;
         Optional<InetSocketAddress> address;
         Optional<BrokerBridge.Connector> connector;
+        Optional<HttpOptions.Opener> web;
         try {
             checkArgument(
                     consumers >= 1 && consumers <= CONSUMERS_MAX,
@@ -88,21 +93,31 @@ public final class GatewayCommand implements Callable<Integer> {
                     CONSUMERS_MAX,
                     consumers);
             allowed = allowed();
-            address = Optional.ofNullable(listen == null && broker == null ? "127.0.0.1:7600" : listen)
+            address = Optional.ofNullable(
+                            listen == null && broker == null && !http.isWanted() ? "127.0.0.1:7600" : listen)
                     .map(this::address);
             connector = Optional.ofNullable(broker).map(GatewayCommand::connector);
+            checkArgument(
+                    allow.isEmpty() || !http.servesAll(),
+                    "--allow does not limit HTTP: name its services with --http-services");
+            web = http.check(System.getenv());
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
         }
         return connection.connected(allowed, this::waitForGroup, client -> {
             log((connection.signer == null ? "a temporary key" : "the key of " + connection.signer)
-                    + " signs for every sender: " + Verb.words(allowed));
+                    + " signs for every sender"
+                    + (address.isPresent() || connector.isPresent() ? ": " + Verb.words(allowed) : ""));
             try (LineServer server = address.isPresent() ? serve(client, address.get()) : null;
+                    HttpListener listener = web.isPresent() ? serve(client, web.get()) : null;
                     BrokerBridge bridge = connector
                             .map(to -> new BrokerBridge(client, to, queue, consumers, this::log))
                             .orElse(null)) {
                 if (server != null) {
                     Runtime.getRuntime().addShutdownHook(new Thread(() -> closeOnExit(server), "kingcobra-shutdown"));
+                }
+                if (listener != null) {
+                    Runtime.getRuntime().addShutdownHook(new Thread(listener::close, "kingcobra-http-shutdown"));
                 }
                 if (bridge != null) {
                     awaitBroker(bridge, client);
@@ -171,6 +186,16 @@ public final class GatewayCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new UsageException("cannot listen on " + address + ": " + e.getMessage());
         }
+    }
+
+    /** HTTP reaches every typed command, and so the authority's too. */
+    private HttpListener serve(TextClient client, HttpOptions.Opener web) throws UsageException {
+        if (AddressBook.hex(client.client().id())
+                .equals(connection.config().services().get(StandardServices.AUTHORITY))) {
+            throw new UsageException(
+                    "every HTTP caller would act as the authority: give the gateway another key with --as");
+        }
+        return web.open(client, connection.signer != null, this::log, this::announce);
     }
 
     private void announce(String line) {

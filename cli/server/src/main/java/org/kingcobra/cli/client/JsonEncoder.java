@@ -95,7 +95,12 @@ final class JsonEncoder {
     }
 
     private static Node parse(JsonParser parser) throws IOException {
-        Node node = new Node(parser.currentToken(), parser.getText(), new LinkedHashMap<>(), new ArrayList<>());
+        JsonToken token = parser.currentToken();
+        Node node = new Node(
+                token,
+                parser.getText(),
+                token == JsonToken.START_OBJECT ? new LinkedHashMap<>() : Map.of(),
+                token == JsonToken.START_ARRAY ? new ArrayList<>() : List.of());
         while (node.token.isStructStart() && !parser.nextToken().isStructEnd()) {
             if (node.token == JsonToken.START_ARRAY) {
                 node.elements.add(parse(parser));
@@ -237,8 +242,8 @@ final class JsonEncoder {
             case DIGEST -> out.writeBytesNoTag(new Digest(ByteString.fromHex(text)).bytes());
             case UUID -> out.writeStringNoTag(UUID.fromString(text).toString());
             case LOCAL_DATE -> out.writeStringNoTag(LocalDate.parse(text).toString());
-            case BIG_DECIMAL -> out.writeStringNoTag(new BigDecimal(text).toString());
-            case BIG_INTEGER -> out.writeStringNoTag(new BigInteger(text).toString());
+            case BIG_DECIMAL -> out.writeStringNoTag(new BigDecimal(digits(text)).toString());
+            case BIG_INTEGER -> out.writeStringNoTag(new BigInteger(digits(text)).toString());
             case DURATION -> out.writeRawBytes(RecordCodec.of(Duration.class).encode(duration(text)));
             case INSTANT -> out.writeRawBytes(RecordCodec.of(Instant.class).encode(Instant.parse(text)));
             case ENUM ->
@@ -250,6 +255,12 @@ final class JsonEncoder {
             case RECORD, BOX, UNION, GENERATED ->
                 throw new IllegalStateException("expected no message, got " + type.name());
         }
+    }
+
+    /** Parsing takes quadratic time, so a number in quotes has the limit of one without. */
+    private static String digits(String text) {
+        checkArgument(text.length() <= JSON.streamReadConstraints().getMaxNumberLength());
+        return text;
     }
 
     private static double inRange(double value, String text) {

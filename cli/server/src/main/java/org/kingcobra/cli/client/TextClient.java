@@ -73,6 +73,10 @@ final class TextClient {
         return client;
     }
 
+    AddressBook names() {
+        return names;
+    }
+
     CourtVerbs court() {
         return interpreter.court();
     }
@@ -133,16 +137,22 @@ final class TextClient {
         } catch (IllegalArgumentException e) {
             return new TextReply(Kind.INVALID, SafeText.line(String.valueOf(e.getMessage())));
         } catch (ClientException | CompletionException e) {
-            Throwable cause = e instanceof CompletionException ? requireNonNull(e.getCause()) : e;
-            if (cause instanceof GroupStoppedException || cause instanceof GroupClosedException) {
-                ended.complete((ClientException) cause);
-            }
+            Throwable cause = causeOf(e);
             return new TextReply(
                     Kind.UNKNOWN,
                     cause instanceof IndeterminateOutcomeException
                             ? "the group did not answer in time"
                             : SafeText.line(String.valueOf(cause.getMessage())));
         }
+    }
+
+    /** The cause of a failed call. If the client has ended for good, this completes {@link #ended}. */
+    Throwable causeOf(RuntimeException failure) {
+        Throwable cause = failure instanceof CompletionException ? requireNonNull(failure.getCause()) : failure;
+        if (cause instanceof GroupStoppedException || cause instanceof GroupClosedException) {
+            ended.complete((ClientException) cause);
+        }
+        return cause;
     }
 
     private TextReply run(Verb verb, List<String> arguments, Optional<IdempotencyKey> key, int tries) {

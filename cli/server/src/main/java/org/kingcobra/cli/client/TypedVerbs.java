@@ -81,10 +81,14 @@ final class TypedVerbs {
         ApiSchema last = known;
         return decoded(last == null ? ask() : last, bytes, type)
                 .or(() -> decoded(ask(), bytes, type)) // The group may have switched to a later version.
-                .orElseGet(() -> "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}");
+                .orElseGet(() -> undecoded(bytes));
     }
 
-    private static Optional<String> decoded(ApiSchema schema, ByteString bytes, Function<ApiSchema, Integer> type) {
+    static String undecoded(ByteString bytes) {
+        return "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}";
+    }
+
+    static Optional<String> decoded(ApiSchema schema, ByteString bytes, Function<ApiSchema, Integer> type) {
         try {
             return Optional.of(new JsonDecoder(schema).decode(type.apply(schema), bytes));
         } catch (IllegalArgumentException e) {

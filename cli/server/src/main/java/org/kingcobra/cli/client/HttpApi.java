@@ -1,0 +1,326 @@
+package org.kingcobra.cli.client;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Joiner;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import com.google.protobuf.ByteString;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.util.AsciiString;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientNotPermittedException;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.Receipt;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.ResultForgottenException;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.schema.ApiSchema.Entry;
+import org.kingcobra.bft.schema.ApiSchema.Kind;
+import org.kingcobra.cli.SafeText;
+
+/**
+ * Turns HTTP requests into calls of typed services, under one key (docs/how-to/call-over-http.md). Every method may block,
+ * and is safe to call from any thread.
+ */
+final class HttpApi {
+    static final String JSON = "application/json";
+    static final String RECEIPT = "application/cbor";
+    static final String EVENT_STREAM = "text/event-stream";
+    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    static final String LAST_EVENT_ID = "Last-Event-ID";
+
+    /** A new version of a service is served this much later. */
+    private static final Duration SCHEMA_LIFETIME = Duration.ofSeconds(1);
+
+    private static final Pattern LOOPBACK_HOST = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?");
+
+    /** The connection of a request, which takes either one response or a stream of events. */
+    interface Exchange {
+        void respond(FullHttpResponse response);
+
+        /** Begins a stream of events. The subscription ends with the connection. */
+        void stream(Client.Subscription subscription);
+
+        /** Sends text of the stream. Text that comes before {@link #stream} waits for it. */
+        void send(String text);
+    }
+
+    private final TextClient text;
+    private final AddressBook names;
+    private final Optional<String> token;
+
+    /** It has one key. All requests that wait for the group's description share one attempt, and so its failure. */
+    private final LoadingCache<Boolean, HttpRoutes> routes;
+
+    /** Parsed JSON takes many times the memory of its text. */
+    private final Semaphore parsers = new Semaphore(2);
+
+    /** @param token that each request must bring. Without one, a request must name a loopback host */
+    HttpApi(TextClient text, Predicate<Entry> isServed, Optional<String> token) {
+        this.text = text;
+        this.names = text.names();
+        this.token = token;
+        // A request of the idempotency service holds any other, so it would reach services that are not served.
+        Predicate<Entry> served = isServed.and(entry -> !entry.service().equals(IdempotencyService.NAME));
+        this.routes = CacheBuilder.newBuilder()
+                .expireAfterWrite(SCHEMA_LIFETIME)
+                .build(CacheLoader.from(() -> new HttpRoutes(Describe.ask(text.client()), served)));
+    }
+
+    /** Checks the sender. It needs only the headers, so a stranger's body is never read. */
+    void authorize(HttpHeaders headers) throws HttpProblem {
+        if (token.isEmpty()) {
+            // A web page can point a name of its own at this machine, but the browser then sends that name.
+            if (!LOOPBACK_HOST.matcher(headers.get(HttpHeaderNames.HOST, "")).matches()) {
+                throw new HttpProblem(
+                        HttpResponseStatus.FORBIDDEN,
+                        "HOST_NOT_LOOPBACK",
+                        "This gateway has no token. Call it as localhost or 127.0.0.1.");
+            } else if (!List.of("none", "same-origin").contains(headers.get("Sec-Fetch-Site", "none"))) {
+                throw new HttpProblem(
+                        HttpResponseStatus.FORBIDDEN,
+                        "FROM_A_WEB_PAGE",
+                        "This gateway has no token, so it serves no web page. Call it from a program.");
+            }
+            return;
+        }
+        String[] login = headers.get(HttpHeaderNames.AUTHORIZATION, "").split(" +", 2);
+        if (login.length < 2
+                || !Ascii.equalsIgnoreCase(login[0], "Bearer")
+                || !MessageDigest.isEqual(
+                        login[1].getBytes(StandardCharsets.UTF_8), token.get().getBytes(StandardCharsets.UTF_8))) {
+            throw new HttpProblem(
+                    HttpResponseStatus.UNAUTHORIZED,
+                    "WRONG_TOKEN",
+                    "The token is missing or wrong. Send it as 'Authorization: Bearer TOKEN'.");
+        }
+    }
+
+    /** Answers a request that {@link #authorize} has accepted. */
+    void handle(HttpRequest request, ByteString body, Exchange exchange) {
+        try {
+            route(request, body, exchange);
+        } catch (HttpProblem problem) {
+            exchange.respond(problem.response());
+        } catch (IllegalArgumentException e) {
+            exchange.respond(
+                    new HttpProblem(HttpResponseStatus.BAD_REQUEST, "INVALID_REQUEST", String.valueOf(e.getMessage()))
+                            .response());
+        } catch (RefusedException e) {
+            exchange.respond(HttpProblem.of(e.reply()).response());
+        } catch (ClientException | CompletionException e) {
+            exchange.respond(unanswered(text.causeOf(e)).response());
+        }
+    }
+
+    private static HttpProblem unanswered(Throwable cause) {
+        if (cause instanceof ClientNotPermittedException) {
+            return new HttpProblem(
+                    HttpResponseStatus.FORBIDDEN,
+                    CoreStatus.CLIENT_NOT_PERMITTED.name(),
+                    String.valueOf(cause.getMessage()));
+        }
+        return cause instanceof NotSentException
+                ? new HttpProblem(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", String.valueOf(cause.getMessage()))
+                : new HttpProblem(
+                        HttpResponseStatus.GATEWAY_TIMEOUT,
+                        "OUTCOME_UNKNOWN",
+                        "The group did not answer in time, and a command may still take effect. Repeat it with the same "
+                                + IDEMPOTENCY_KEY + ".");
+    }
+
+    private void route(HttpRequest request, ByteString body, Exchange exchange) throws HttpProblem {
+        QueryStringDecoder uri =
+                QueryStringDecoder.builder().semicolonIsNormalChar(true).build(request.uri());
+        HttpRoutes known = routes();
+        Entry entry = known.byPath().get(uri.path());
+        boolean isDescription = uri.path().equals("/openapi.json");
+        if (entry == null && !isDescription) {
+            throw new HttpProblem(
+                    HttpResponseStatus.NOT_FOUND,
+                    "UNKNOWN_PATH",
+                    "This gateway does not serve the path. See /openapi.json for those that it serves.");
+        }
+        List<HttpMethod> methods = new ArrayList<>();
+        if (entry == null || known.takesGet(entry)) {
+            methods.add(HttpMethod.GET);
+        }
+        if (entry != null && entry.kind() != Kind.EVENT) {
+            methods.add(HttpMethod.POST);
+        }
+        if (!methods.contains(request.method())) {
+            FullHttpResponse refusal = new HttpProblem(
+                            HttpResponseStatus.METHOD_NOT_ALLOWED,
+                            "WRONG_METHOD",
+                            "The method is wrong. Use one of " + methods + ".")
+                    .response();
+            refusal.headers().set(HttpHeaderNames.ALLOW, Joiner.on(", ").join(methods));
+            exchange.respond(refusal);
+        } else if (entry == null) {
+            exchange.respond(response(HttpResponseStatus.OK, JSON, OpenApi.of(known, token.isPresent())));
+        } else if (entry.kind() == Kind.EVENT) {
+            stream(known, uri, request.headers(), exchange);
+        } else {
+            String json = request.method().equals(HttpMethod.GET)
+                    ? JsonText.of(parameters(uri)).toStringUtf8()
+                    : json(request, body);
+            exchange.respond(call(known, uri.path(), payload(known, entry, json), request.headers()));
+        }
+    }
+
+    /** No command has been sent while the group does not describe itself. */
+    private HttpRoutes routes() {
+        try {
+            return routes.getUnchecked(true);
+        } catch (UncheckedExecutionException e) {
+            Throwable cause = text.causeOf((RuntimeException) requireNonNull(e.getCause()));
+            throw cause instanceof ClientNotPermittedException || cause instanceof RefusedException
+                    ? (RuntimeException) cause
+                    : new NotSentException("the group does not answer: try again, or check its status");
+        }
+    }
+
+    private static Map<String, String> parameters(QueryStringDecoder uri) {
+        Map<String, String> parameters = new TreeMap<>();
+        uri.parameters().forEach((name, values) -> {
+            checkArgument(values.size() == 1, "expected the parameter %s once", SafeText.of(name));
+            parameters.put(name, values.get(0));
+        });
+        return parameters;
+    }
+
+    /** A web page cannot send this media type to another origin without its consent. */
+    private static String json(HttpRequest request, ByteString body) throws HttpProblem {
+        if (!AsciiString.contentEqualsIgnoreCase(HttpUtil.getMimeType(request), JSON)) {
+            throw new HttpProblem(
+                    HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
+                    "NOT_JSON",
+                    "The body is not declared as JSON. Send 'Content-Type: " + JSON + "'.");
+        }
+        checkArgument(body.isValidUtf8(), "expected a body in UTF-8");
+        return body.isEmpty() ? "{}" : body.toStringUtf8();
+    }
+
+    private ByteString payload(HttpRoutes known, Entry entry, String json) {
+        parsers.acquireUninterruptibly();
+        try {
+            return new NamedRequest(
+                            entry.name(),
+                            new JsonEncoder(known.schema(), names).encode(entry.type(), entry.name(), json))
+                    .encode();
+        } finally {
+            parsers.release();
+        }
+    }
+
+    /** An answer or event as JSON. A command has taken effect by now, so this never fails, and shows bytes as a last resort. */
+    private String decoded(HttpRoutes known, String path, ByteString bytes) {
+        try {
+            return known.decode(path, bytes)
+                    .or(() -> routes().decode(path, bytes)) // The service may have a later version.
+                    .orElseGet(() -> TypedVerbs.undecoded(bytes));
+        } catch (ClientException | RefusedException e) {
+            return TypedVerbs.undecoded(bytes);
+        }
+    }
+
+    private FullHttpResponse call(HttpRoutes known, String path, ByteString payload, HttpHeaders headers)
+            throws HttpProblem {
+        Optional<ReceiptRecorder> recorder = Optional.of(new ReceiptRecorder(text.client(), /* recordsQueries= */ true))
+                .filter(unused -> Ascii.equalsIgnoreCase(headers.get(HttpHeaderNames.ACCEPT, ""), RECEIPT));
+        Client client = recorder.isPresent() ? recorder.get() : text.client();
+        String id = headers.get(IDEMPOTENCY_KEY);
+        Reply reply;
+        try {
+            if (known.at(path).kind() == Kind.QUERY) {
+                reply = client.read(NamedRequest.TAG, payload);
+            } else {
+                reply = id == null
+                        ? client.execute(NamedRequest.TAG, payload)
+                        : RequestIds.execute(client, id.replaceFirst("^\"(.*)\"$", "$1"), NamedRequest.TAG, payload);
+            }
+        } catch (ResultForgottenException e) {
+            if (!e.effective()) {
+                throw new HttpProblem(
+                        HttpResponseStatus.CONFLICT,
+                        CoreStatus.RESULT_FORGOTTEN.name(),
+                        String.valueOf(e.getMessage()));
+            }
+            return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT);
+        }
+        Optional<Receipt<ByteString>> receipt = recorder.flatMap(ReceiptRecorder::last);
+        if (receipt.isPresent()) {
+            return response(HttpProblem.statusOf(reply), RECEIPT, receipt.get().file());
+        } else if (!reply.isDone()) {
+            throw HttpProblem.of(reply);
+        }
+        return response(HttpResponseStatus.OK, JSON, ByteString.copyFromUtf8(decoded(known, path, reply.result())));
+    }
+
+    /** Each event has its number as its id. The event {@code gap} says that numbers are left out. */
+    private void stream(HttpRoutes known, QueryStringDecoder uri, HttpHeaders headers, Exchange exchange) {
+        Map<String, String> parameters = parameters(uri);
+        checkArgument(parameters.keySet().stream().allMatch("subject"::equals), "expected no parameter but subject");
+        String topic = known.at(uri.path()).name()
+                + (parameters.getOrDefault("subject", "").isEmpty() ? "" : "/" + parameters.get("subject"));
+        String resumed = headers.get(LAST_EVENT_ID);
+        checkArgument(
+                resumed == null || resumed.matches("\\d{1,18}"),
+                "expected the number of an event as %s",
+                LAST_EVENT_ID);
+        AtomicLong last = new AtomicLong(resumed == null ? -1 : Long.parseLong(resumed));
+        exchange.stream(text.client().subscribe(topic, event -> {
+            long before = last.getAndSet(event.number());
+            if (before >= 0 && event.number() != before + 1) {
+                exchange.send("event: gap\ndata: {\"after\":" + before + ",\"next\":" + event.number() + "}\n\n");
+            }
+            exchange.send("id: " + event.number() + "\ndata: " + decoded(known, uri.path(), event.payload()) + "\n\n");
+        }));
+    }
+
+    static FullHttpResponse response(HttpResponseStatus status, String mediaType, ByteString body) {
+        FullHttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer()));
+        response.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, mediaType)
+                .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
+        HttpUtil.setContentLength(response, body.size());
+        return response;
+    }
+}

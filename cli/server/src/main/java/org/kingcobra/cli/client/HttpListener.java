@@ -1,0 +1,367 @@
+package org.kingcobra.cli.client;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.util.concurrent.RateLimiter;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.ByteArrayOutputStream;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Client;
+import org.kingcobra.cli.UsageException;
+
+/**
+ * The sockets of the HTTP gateway. A connection has one request at a time, which a thread of its own may block on. So the
+ * connections bound the threads and the memory.
+ */
+final class HttpListener implements AutoCloseable {
+    static final int BODY_BYTES_MAX = 256 << 10;
+
+    /** A stream whose reader falls this far behind is closed. */
+    private static final int UNREAD_BYTES_MAX = 4 << 20;
+
+    /** An idle stream gets a comment this often, so that proxies keep it and a lost reader is noticed. */
+    private static final int KEEP_ALIVE_SECONDS = 15;
+
+    private static final int LINGER_SECONDS = 2;
+    private static final int DRAIN_SECONDS_MAX = 20;
+
+    /** @param requestTime for a request to arrive, from the connection's start or the last response on */
+    record Limits(int connections, Duration requestTime) {}
+
+    private final HttpApi api;
+    private final Limits limits;
+    private final Consumer<String> log;
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("kingcobra-http", true), NioIoHandler.newFactory());
+    private final ExecutorService calls =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("kingcobra-http-call", true));
+    private final RateLimiter complaints = RateLimiter.create(0.1);
+    private final Channel listener;
+
+    /** Oldest first, until they are closed and their calls have ended. For the event loop only. */
+    private final Set<Connection> connections = new LinkedHashSet<>();
+
+    HttpListener(HttpApi api, InetSocketAddress address, Optional<SslContext> tls, Limits limits, Consumer<String> log)
+            throws UsageException {
+        this.api = api;
+        this.limits = limits;
+        this.log = log;
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(UNREAD_BYTES_MAX, UNREAD_BYTES_MAX))
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        accept(channel, tls);
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        listener = bound.channel();
+        if (!bound.isSuccess()) {
+            close();
+            throw new UsageException(
+                    "cannot listen on " + address + ": " + bound.cause().getMessage() + ". Choose another --http");
+        }
+    }
+
+    int port() {
+        return ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /** At the limit, the oldest connection without an authorized request gives way. So strangers cannot fill the gateway. */
+    private void accept(SocketChannel channel, Optional<SslContext> tls) {
+        Connection connection = new Connection(channel);
+        connections.add(connection);
+        tls.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
+        channel.pipeline().addLast(new HttpServerCodec(), connection);
+        if (connections.size() > limits.connections()) {
+            Connection idle = connections.stream()
+                    .filter(each -> each.request == null)
+                    .findFirst()
+                    .orElseThrow();
+            connections.remove(idle);
+            idle.close();
+            if (idle == connection && complaints.tryAcquire()) {
+                log.accept("all " + limits.connections()
+                        + " HTTP connections are busy, so new ones are closed: start another gateway");
+            }
+        }
+    }
+
+    /** Takes no more connections, and lets the running calls answer. */
+    @Override
+    public void close() {
+        listener.close().awaitUninterruptibly();
+        calls.shutdown();
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(calls, DRAIN_SECONDS_MAX, TimeUnit.SECONDS)) {
+            log.accept("the gateway stops before the group has answered all HTTP requests");
+        }
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    /** All fields are for the event loop only. */
+    private final class Connection extends SimpleChannelInboundHandler<HttpObject> implements HttpApi.Exchange {
+        private final Channel channel;
+        private ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+        /** Parts of further requests that were read together with the running one. */
+        private final Deque<HttpObject> pipelined = new ArrayDeque<>();
+
+        private final List<String> earlyEvents = new ArrayList<>();
+        private @Nullable HttpRequest request;
+        private @Nullable Future<?> timer;
+
+        /** From the end of a request until its response has left. */
+        private boolean isBusy;
+
+        private boolean isCalling;
+        private boolean isStreaming;
+        private boolean isClosing;
+
+        Connection(Channel channel) {
+            this.channel = channel;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            awaitRequest();
+        }
+
+        private void awaitRequest() {
+            request = null;
+            body = new ByteArrayOutputStream();
+            setTimer(loop.schedule(this::close, limits.requestTime().toMillis(), TimeUnit.MILLISECONDS));
+            isBusy = false;
+            while (!isBusy && !pipelined.isEmpty()) {
+                HttpObject part = pipelined.remove();
+                read(part);
+                ReferenceCountUtil.release(part);
+            }
+            channel.config().setAutoRead(!isBusy);
+        }
+
+        private void setTimer(@Nullable Future<?> next) {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            timer = next;
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+            if (isBusy && !isStreaming) {
+                pipelined.add(ReferenceCountUtil.retain(part));
+            } else {
+                read(part);
+            }
+        }
+
+        private void read(HttpObject part) {
+            try {
+                if (!isClosing && !isStreaming) {
+                    take(part);
+                }
+            } catch (HttpProblem problem) {
+                request = null;
+                write(problem.response());
+            }
+        }
+
+        private void take(HttpObject part) throws HttpProblem {
+            if (!part.decoderResult().isSuccess()) {
+                throw new HttpProblem(
+                        HttpResponseStatus.BAD_REQUEST, "INVALID_REQUEST", "The request is not valid HTTP/1.1.");
+            } else if (part instanceof HttpRequest head) {
+                api.authorize(head.headers());
+                requireSize(HttpUtil.getContentLength(head, 0L));
+                request = head;
+                if (HttpUtil.is100ContinueExpected(head)) {
+                    var unused = channel.writeAndFlush(
+                            new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+                }
+            } else if (part instanceof HttpContent content) {
+                requireSize((long) body.size() + content.content().readableBytes());
+                body.writeBytes(ByteBufUtil.getBytes(content.content()));
+            }
+            if (part instanceof LastHttpContent) {
+                call(requireNonNull(request), ByteString.copyFrom(body.toByteArray()));
+            }
+        }
+
+        private void requireSize(long bytes) throws HttpProblem {
+            if (bytes > BODY_BYTES_MAX) {
+                throw new HttpProblem(
+                        HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                        "BODY_TOO_LARGE",
+                        "The body is too large. Send at most " + BODY_BYTES_MAX + " bytes.");
+            }
+        }
+
+        private void call(HttpRequest head, ByteString bytes) throws HttpProblem {
+            if (calls.isShutdown()) {
+                throw new HttpProblem(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", "The gateway stops. Try again.");
+            }
+            setTimer(null);
+            var unused = CompletableFuture.runAsync(() -> api.handle(head, bytes, this), calls)
+                    .exceptionally(failure -> {
+                        log.accept("an HTTP request has failed: " + failure.getCause());
+                        respond(new HttpProblem(
+                                        HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                                        "OUTCOME_UNKNOWN",
+                                        "The gateway has failed. See its log.")
+                                .response());
+                        return null;
+                    });
+            isCalling = true;
+            isBusy = true;
+            channel.config().setAutoRead(false);
+        }
+
+        @Override
+        public void respond(FullHttpResponse response) {
+            loop.execute(() -> {
+                endCall();
+                write(response);
+            });
+        }
+
+        private void endCall() {
+            isCalling = false;
+            if (!channel.isActive()) {
+                connections.remove(this);
+            }
+        }
+
+        /** The next request is read once the response has left, so a caller that does not read holds one response. */
+        private void write(FullHttpResponse response) {
+            isClosing |= request == null || !HttpUtil.isKeepAlive(request);
+            HttpUtil.setKeepAlive(
+                    response.headers(), request == null ? HttpVersion.HTTP_1_1 : request.protocolVersion(), !isClosing);
+            setTimer(loop.schedule(this::close, limits.requestTime().toMillis(), TimeUnit.MILLISECONDS));
+            var unused = channel.writeAndFlush(response).addListener(sent -> {
+                if (!sent.isSuccess() || (isClosing && request != null)) {
+                    close();
+                } else if (isClosing) {
+                    // A close with unread bytes resets the connection, and the caller may then miss the response.
+                    setTimer(loop.schedule(this::close, LINGER_SECONDS, TimeUnit.SECONDS));
+                } else {
+                    awaitRequest();
+                }
+            });
+        }
+
+        @Override
+        public void stream(Client.Subscription subscription) {
+            loop.execute(() -> {
+                endCall();
+                isStreaming = true;
+                HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+                head.headers()
+                        .set(HttpHeaderNames.CONTENT_TYPE, HttpApi.EVENT_STREAM)
+                        .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
+                HttpUtil.setTransferEncodingChunked(
+                        head, requireNonNull(request).protocolVersion().equals(HttpVersion.HTTP_1_1));
+                var unusedHead = channel.writeAndFlush(head);
+                earlyEvents.forEach(this::writeEvent);
+                earlyEvents.clear();
+                setTimer(loop.scheduleAtFixedRate(() -> writeEvent(":\n\n"), 0, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS));
+                var unusedEnd = channel.closeFuture().addListener(closed -> {
+                    setTimer(null);
+                    subscription.close();
+                });
+                channel.config().setAutoRead(true); // This notices when the reader leaves.
+            });
+        }
+
+        @Override
+        public void send(String text) {
+            loop.execute(() -> writeEvent(text));
+        }
+
+        private void writeEvent(String text) {
+            if (!isStreaming) {
+                earlyEvents.add(text);
+            } else if (channel.isWritable()) {
+                var unused = channel.writeAndFlush(
+                        new DefaultHttpContent(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
+            } else {
+                close();
+            }
+        }
+
+        private void close() {
+            var unused = channel.close();
+        }
+
+        @Override
+        public void channelUnregistered(ChannelHandlerContext context) {
+            setTimer(null);
+            pipelined.forEach(ReferenceCountUtil::release);
+            pipelined.clear();
+            if (!isCalling) {
+                connections.remove(this);
+            }
+        }
+
+        /** A caller that leaves early, or fails its handshake, sees that itself. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+            close();
+        }
+    }
+}

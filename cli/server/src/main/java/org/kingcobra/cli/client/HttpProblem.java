@@ -1,0 +1,75 @@
+package org.kingcobra.cli.client;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableMap;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.idempotency.IdempotencyStatus;
+
+/** An HTTP request that ends without an answer of its service. It is sent as the problem details of RFC 9457. */
+final class HttpProblem extends Exception {
+    static final String MEDIA_TYPE = "application/problem+json";
+
+    private final int status;
+    private final String reason;
+
+    /**
+     * @param reason a constant for programs: a service's refusal, a status of the group, or one of the gateway
+     * @param detail a sentence for people
+     */
+    HttpProblem(HttpResponseStatus status, String reason, String detail) {
+        super(detail, null, false, false);
+        this.status = status.code();
+        this.reason = reason;
+    }
+
+    /** The problem of a reply that is not done. */
+    static HttpProblem of(Reply reply) {
+        return new HttpProblem(statusOf(reply), reply.statusName(), reply.toString());
+    }
+
+    static HttpResponseStatus statusOf(Reply reply) {
+        if (reply.isDone()) {
+            return HttpResponseStatus.OK;
+        } else if (reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
+            return HttpResponseStatus.UNPROCESSABLE_ENTITY;
+        } else if (reply.is(IdempotencyStatus.IDS_NOT_PERMITTED) || reply.is(CoreStatus.CLIENT_NOT_PERMITTED)) {
+            return HttpResponseStatus.FORBIDDEN;
+        } else if (reply.is(CoreStatus.MALFORMED_COMMAND)) {
+            return HttpResponseStatus.BAD_REQUEST;
+        } else if (reply.is(CoreStatus.UNKNOWN_REQUEST)) {
+            return HttpResponseStatus.NOT_IMPLEMENTED;
+        }
+        return reply.effective() || reply.is(CoreStatus.SERVICE_FAILED)
+                ? HttpResponseStatus.INTERNAL_SERVER_ERROR
+                : HttpResponseStatus.CONFLICT;
+    }
+
+    FullHttpResponse response() {
+        HttpResponseStatus code = HttpResponseStatus.valueOf(status);
+        FullHttpResponse response = HttpApi.response(
+                code,
+                MEDIA_TYPE,
+                JsonText.of(ImmutableMap.of(
+                        "type",
+                        "about:blank",
+                        "title",
+                        code.reasonPhrase(),
+                        "status",
+                        status,
+                        "detail",
+                        requireNonNull(getMessage()),
+                        "reason",
+                        reason)));
+        if (code.equals(HttpResponseStatus.UNAUTHORIZED)) {
+            response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+        } else if (code.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
+            response.headers().setInt(HttpHeaderNames.RETRY_AFTER, 1);
+        }
+        return response;
+    }
+}

@@ -1,0 +1,306 @@
+package org.kingcobra.cli.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine;
+
+/** The HTTP gateway on real sockets, before an embedded group. */
+@Timeout(300)
+class HttpGatewayIT {
+    private static final Identity GATEWAY = Identities.wellKnown("gateway");
+    private static final String TOKEN = "sixteen-or-more-characters";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final HttpClient http =
+            HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
+    private final ReplicaGroup group = Replicas.embedded(
+            4,
+            Services.mount(Shelf::new),
+            IdempotencyService.mount(Identities.wellKnown("authority").id(), List.of(GATEWAY.id())));
+    private final TextClient client =
+            new TextClient(group.client(GATEWAY), GATEWAY, new AddressBook(Map.of()), Set.of(), () -> 0);
+    private final List<HttpListener> listeners = new ArrayList<>();
+    private int port;
+
+    /** A service with a command, a query, a refusal and an event. */
+    public static final class Shelf {
+        public record Add(String sku, int amount, Optional<String> note) implements Command<Count> {}
+
+        public record Echo(String text) implements Command<String> {}
+
+        public record CountOf(String sku) implements Query<Count> {}
+
+        public record Count(long amount) {}
+
+        public record Added(String sku, int amount) {}
+
+        public enum Refusal {
+            NOT_POSITIVE
+        }
+
+        public Shelf(Definition service) {
+            ServiceMap<String, Count> counts = service.map("counts", String.class, Count.class);
+            service.event(Added.class);
+            service.query(CountOf.class, query -> counts.getOrDefault(query.sku(), new Count(0)));
+            service.command(Echo.class, (echo, call) -> echo.text());
+            service.command(Add.class, (add, call) -> {
+                call.require(add.amount() > 0, Refusal.NOT_POSITIVE);
+                call.publish(new Added(add.sku(), add.amount()));
+                return counts.update(add.sku(), new Count(0), old -> new Count(old.amount() + add.amount()));
+            });
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        listeners.forEach(HttpListener::close);
+        group.close();
+    }
+
+    private void serve(Optional<String> token, int connections, Predicate<ApiSchema.Entry> isServed)
+            throws UsageException {
+        listeners.add(new HttpListener(
+                new HttpApi(client, isServed, token),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Optional.empty(),
+                new HttpListener.Limits(connections, Duration.ofMinutes(2)),
+                System.err::println));
+        port = listeners.get(listeners.size() - 1).port();
+    }
+
+    private void serve() throws UsageException {
+        serve(Optional.empty(), 16, entry -> true);
+    }
+
+    private HttpRequest.Builder get(String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+    }
+
+    private HttpRequest.Builder post(String path, String json) {
+        return get(path)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
+    }
+
+    private HttpRequest.Builder add(int amount) {
+        return post("/shelf/Add", "{'sku':'tea','amount':" + amount + "}");
+    }
+
+    /** The status, and the answer or the reason of the problem. */
+    private String outcome(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() < 400) {
+            return response.statusCode() + " " + response.body().replace('"', '\'');
+        }
+        assertEquals(Optional.of(HttpProblem.MEDIA_TYPE), response.headers().firstValue("Content-Type"));
+        return response.statusCode() + " "
+                + JSON.readTree(response.body()).get("reason").asText();
+    }
+
+    private Socket send(String text) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(120_000);
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+        return socket;
+    }
+
+    private String talk(String text) throws IOException {
+        try (Socket socket = send(text)) {
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void commandsAndQueriesAreAnsweredAndFailuresAreProblems() throws Exception {
+        serve();
+        assertEquals("200 {'amount':3}", outcome(add(3)));
+        assertEquals("200 {'amount':3}", outcome(get("/shelf/CountOf?sku=tea")));
+        assertEquals("200 {'amount':3}", outcome(post("/shelf/CountOf", "{'sku':'tea'}")));
+        assertEquals("200 {'amount':0}", outcome(get("/shelf/CountOf?sku=tea;x")));
+        assertEquals("400 INVALID_REQUEST", outcome(get("/shelf/events/Added?sku=tea")));
+        assertEquals("409 NOT_POSITIVE", outcome(add(0)));
+        assertEquals("400 INVALID_REQUEST", outcome(post("/shelf/Add", "{'sku':'tea'}")));
+        assertEquals("400 INVALID_REQUEST", outcome(get("/shelf/CountOf?sku=a&sku=b")));
+        assertEquals("404 UNKNOWN_PATH", outcome(post("/shelf/Take", "{}")));
+        assertEquals("405 WRONG_METHOD", outcome(get("/shelf/Add?sku=tea&amount=1")));
+        assertEquals("413 BODY_TOO_LARGE", outcome(post("/shelf/Echo", " ".repeat(HttpListener.BODY_BYTES_MAX + 1))));
+        assertEquals("200 {'amount':3}", outcome(get("/shelf/CountOf?sku=tea")));
+    }
+
+    @Test
+    void aRepeatedPostTakesEffectOnceAlsoThroughAnotherGateway() throws Exception {
+        serve();
+        assertEquals("200 {'amount':3}", outcome(add(3).header("Idempotency-Key", "order-1")));
+        serve();
+        assertEquals("200 {'amount':3}", outcome(add(3).header("Idempotency-Key", "\"order-1\"")));
+        assertEquals(
+                new Shelf.Count(3),
+                RequestIds.call(client.client(), "order-1", new Shelf.Add("tea", 3, Optional.empty())));
+        assertEquals("422 ID_USED_FOR_ANOTHER_REQUEST", outcome(add(4).header("Idempotency-Key", "order-1")));
+        assertEquals("400 INVALID_REQUEST", outcome(add(4).header("Idempotency-Key", "two words")));
+        assertEquals("200 {'amount':3}", outcome(get("/shelf/CountOf?sku=tea")));
+
+        String longText = "x".repeat(2 * IdempotencyService.OUTCOME_BYTES_MAX);
+        HttpRequest.Builder echo =
+                post("/shelf/Echo", "{'text':'" + longText + "'}").header("Idempotency-Key", "echo");
+        assertEquals("200 '" + longText + "'", outcome(echo));
+        assertEquals("204 ", outcome(echo));
+    }
+
+    @Test
+    void aReceiptIsTheBodyOnRequestAlsoForARefusal() throws Exception {
+        serve();
+        for (int amount : List.of(3, 0)) {
+            HttpResponse<byte[]> response = http.send(
+                    add(amount).header("Accept", HttpApi.RECEIPT).build(), HttpResponse.BodyHandlers.ofByteArray());
+            assertEquals(amount > 0 ? 200 : 409, response.statusCode());
+            assertTrue(ProofFile.decode(ByteString.copyFrom(response.body()))
+                    .toOptional()
+                    .isPresent());
+        }
+    }
+
+    @Test
+    void eventsAreStreamedWithTheirNumbersAndAGapIsReported() throws Exception {
+        serve();
+        assertEquals("200 {'amount':1}", outcome(add(1)));
+        assertEquals("200 {'amount':3}", outcome(add(2)));
+        Awaitility.await()
+                .until(() -> IntStream.range(0, 4)
+                                .mapToLong(replica -> group.status(replica).sequence())
+                                .distinct()
+                                .count()
+                        == 1);
+        try (Stream<String> lines = http.send(
+                        get("/shelf/events/Added").header("Last-Event-ID", "1").build(),
+                        HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            assertEquals("200 {'amount':6}", outcome(add(3)));
+            assertEquals("200 {'amount':10}", outcome(add(4)));
+            assertEquals(
+                    List.of(
+                            "event: gap",
+                            "data: {'after':1,'next':3}",
+                            "id: 3",
+                            "data: {'sku':'tea','amount':3}",
+                            "id: 4",
+                            "data: {'sku':'tea','amount':4}"),
+                    lines.filter(line -> line.length() > 1)
+                            .limit(6)
+                            .map(line -> line.replace('"', '\''))
+                            .toList());
+        }
+    }
+
+    @Test
+    void aGroupThatIsGoneIsAProblemWithoutEffectAndEndsTheGateway() throws Exception {
+        serve();
+        group.close();
+        assertEquals("503 NOT_SENT", outcome(add(3)));
+        assertTrue(client.ended().isDone());
+    }
+
+    @Test
+    void aWebPageCannotUseAGatewayWithoutAToken() throws Exception {
+        serve();
+        assertEquals(
+                "403 FROM_A_WEB_PAGE", outcome(get("/shelf/CountOf?sku=tea").header("Sec-Fetch-Site", "cross-site")));
+        assertEquals("415 NOT_JSON", outcome(add(3).setHeader("Content-Type", "text/plain")));
+        assertTrue(talk("GET /openapi.json HTTP/1.1\r\nHost: localhost.example\r\n\r\n")
+                .startsWith("HTTP/1.1 403"));
+    }
+
+    @Test
+    void aTokenIsNeededWhereOneIsSetAndIdleStrangersGiveWay() throws Exception {
+        serve(Optional.of(TOKEN), 2, entry -> true);
+        assertEquals("401 WRONG_TOKEN", outcome(add(3)));
+        assertEquals("401 WRONG_TOKEN", outcome(add(3).header("Authorization", "Bearer " + TOKEN + "x")));
+        try (Socket first = send("");
+                Socket second = send("")) {
+            assertEquals("200 {'amount':3}", outcome(add(3).header("Authorization", "Bearer " + TOKEN)));
+            assertEquals(-1, first.getInputStream().read());
+            assertTrue(second.isConnected());
+        }
+    }
+
+    @Test
+    void pipelinedRequestsAreAnsweredInOrder() throws Exception {
+        serve();
+        String body = "{\"sku\":\"tea\",\"amount\":5}";
+        String answers =
+                talk("POST /shelf/Add HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: "
+                        + body.length() + "\r\n\r\n" + body
+                        + "GET /shelf/CountOf?sku=tea HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+        assertTrue(answers.matches("(?s)(HTTP/1.1 200.*\\{\"amount\":5}){2}"), answers);
+    }
+
+    @Test
+    void theDescriptionListsOnlyTheServedPathsAndNeverTheIdempotencyService() throws Exception {
+        serve(Optional.empty(), 16, entry -> !entry.name().equals("Echo"));
+        JsonNode api = JSON.readTree(http.send(get("/openapi.json").build(), HttpResponse.BodyHandlers.ofString())
+                .body());
+        assertEquals(
+                List.of("/shelf/Add", "/shelf/CountOf", "/shelf/events/Added"),
+                ImmutableList.copyOf(api.get("paths").fieldNames()));
+        api.findValuesAsText("$ref")
+                .forEach(reference -> assertTrue(api.at(reference.substring(1)).isObject(), reference));
+        assertEquals(
+                "[\"sku\",\"amount\"]",
+                api.at("/components/schemas/Add/required").toString());
+        assertEquals("404 UNKNOWN_PATH", outcome(post("/shelf/Echo", "{'text':''}")));
+        assertEquals("404 UNKNOWN_PATH", outcome(post("/idempotency/ExecuteOnce", "{}")));
+    }
+
+    @Test
+    void anAddressBeyondLoopbackNeedsTlsAndAToken() {
+        HttpOptions options = CommandLine.populateCommand(new HttpOptions(), "--http", "0.0.0.0:7680");
+        for (Map<String, String> environment :
+                List.of(Map.<String, String>of(), Map.of("KINGCOBRA_HTTP_TOKEN", TOKEN))) {
+            IllegalArgumentException refusal =
+                    assertThrows(IllegalArgumentException.class, () -> options.check(environment));
+            assertTrue(String.valueOf(refusal.getMessage()).contains("--tls-cert"), refusal::getMessage);
+        }
+    }
+}
