@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
@@ -632,10 +632,8 @@ public final class ReplicaNode {
     private void install(Snapshot state) {
         long sequence = state.sequence();
         if (sequence <= executor.sequence() && !(order.isDiverged() && sequence >= order.stableSequence())) {
-            events.add(
-                    new Event
-                            .UpToDate()); // Decisions have overtaken the transfer, or the later ones are no longer
-                                          // kept.
+            events.add(new Event.UpToDate()); // Decisions have overtaken the transfer, or the later ones are no longer
+            // kept.
             return;
         }
         BatchExecutor transferred =

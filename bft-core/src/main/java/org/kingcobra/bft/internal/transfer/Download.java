@@ -287,7 +287,7 @@ final class Download {
         inFlight.row(index).clear();
         unasked.remove(index);
         if (isCorrectDonorLeft()) { // Otherwise faulty donors could send a chunk now and then, and stall for hours a
-                                    // replica that others would
+            // replica that others would
             // serve at once.
             misses.remove(from);
         }

@@ -34,7 +34,6 @@ import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport.Marks;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Workload;
