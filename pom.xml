@@ -778,7 +778,7 @@
             </build>
         </profile>
         <profile>
-            <!-- the server's archive, without the tests: docs/deploy/README.md -->
+            <!-- the server's archive, without the tests: docs/how-to/deploy.md -->
             <id>archive</id>
             <properties>
                 <archive.phase>package</archive.phase>
@@ -787,7 +787,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- builds and starts applications beside what people use: docs/testing.md -->
+            <!-- builds and starts applications beside what people use: CONTRIBUTING.md -->
             <id>platforms</id>
             <modules>
                 <module>bench/platforms</module>
@@ -802,7 +802,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- which branches of the ordering protocol the tests take: docs/testing.md -->
+            <!-- which branches of the ordering protocol the tests take: CONTRIBUTING.md -->
             <id>coverage</id>
             <properties>
                 <test.tags.excluded>nightly</test.tags.excluded>
@@ -850,7 +850,7 @@
             </build>
         </profile>
         <profile>
-            <!-- a million transfers, recounted by Apache Spark: docs/flow.md -->
+            <!-- a million transfers, recounted by Apache Spark: docs/how-to/analyse-money.md -->
             <id>spark</id>
             <modules>
                 <module>bench/spark</module>

@@ -135,7 +135,7 @@
 
     <profiles>
         <profile>
-            <!-- of the tests of all modules, as these reach the protocol: docs/testing.md -->
+            <!-- of the tests of all modules, as these reach the protocol: CONTRIBUTING.md -->
             <id>coverage</id>
             <build>
                 <plugins>
@@ -188,7 +188,7 @@
             </build>
         </profile>
         <profile>
-            <!-- coverage-guided fuzzing of our decoders: docs/attacks.md -->
+            <!-- coverage-guided fuzzing of our decoders: docs/reference/attacks.md -->
             <id>fuzz</id>
             <properties>
                 <kingcobra.fuzz.seconds>600</kingcobra.fuzz.seconds>

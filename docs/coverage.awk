@@ -1,4 +1,4 @@
-# Branches that the tests took, of JaCoCo's table: docs/testing.md
+# Branches that the tests took, of JaCoCo's table: CONTRIBUTING.md
 NR > 1 {
     missed[$2] += $6
     taken[$2] += $7

@@ -96,7 +96,7 @@
 
     <profiles>
         <profile>
-            <!-- which changes of the ordering protocol the tests notice: docs/testing.md -->
+            <!-- which changes of the ordering protocol the tests notice: CONTRIBUTING.md -->
             <id>mutation</id>
             <properties>
                 <mutation.package>org.kingcobra.bft.internal.order</mutation.package>

@@ -12,7 +12,7 @@
     <artifactId>platforms</artifactId>
     <packaging>pom</packaging>
     <name>KingCobra :: platforms</name>
-    <description>Small applications that embed the library beside what people use: docs/testing.md.</description>
+    <description>Small applications that embed the library beside what people use: CONTRIBUTING.md.</description>
 
     <properties>
         <!-- the oldest that README promises: the applications are built with it, whatever builds this -->

@@ -1,4 +1,4 @@
-# Four replicas in four zones. README.md has the steps.
+# Four replicas in four zones. docs/how-to/deploy.md has the steps.
 apiVersion: v1
 kind: Service
 metadata:
@@ -27,7 +27,7 @@ metadata:
   name: kingcobra
 spec:
   serviceName: kingcobra
-  # Scaling does not change the membership: see ../reconfiguration.md.
+  # Scaling does not change the membership: see docs/how-to/reconfigure.md.
   replicas: 4
   # The first replica cannot become ready alone.
   podManagementPolicy: Parallel

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.advice.SeedFlow.Edge;
 
 /**
- * The merit of members who cite each other, as one reader sees it from the reader's own seeds. docs/advice.md explains the method.
+ * The merit of members who cite each other, as one reader sees it from the reader's own seeds. docs/explanation/advice.md explains the method.
  *
  * <ol>
  *   <li>A citation's capacity is its absolute rating, halved for each full 30 days of its age.

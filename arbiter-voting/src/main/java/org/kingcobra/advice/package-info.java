@@ -1,6 +1,6 @@
 /**
  * Advice helps to choose a partner, and never punishes: quality of service, the reporting tree and merit. All classes are pure.
- * docs/advice.md explains them.
+ * docs/explanation/advice.md explains them.
  */
 @NullMarked
 package org.kingcobra.advice;

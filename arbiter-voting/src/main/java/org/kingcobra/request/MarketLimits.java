@@ -6,7 +6,7 @@ import org.kingcobra.bft.state.Leases;
 
 /**
  * The limits of the market's state. Every lasting entry is a lease with an owner and a maximum idle time: see
- * {@link LeasedMap}. docs/costs.md gives the totals in bytes.
+ * {@link LeasedMap}. docs/reference/limits-and-costs.md gives the totals in bytes.
  */
 public final class MarketLimits {
     public static final int NAME_CHARACTERS = 64;

@@ -21,7 +21,7 @@ import org.kingcobra.sim.check.Violations;
 
 /**
  * Checks I12 and I10. I12: a fused interval lies within the hull of the honest readings, and contains the true value if
- * no sensor was missing (docs/FUSION.md). I10: no honest sensor is convicted.
+ * no sensor was missing (docs/explanation/fusion.md). I10: no honest sensor is convicted.
  */
 final class SensorInvariants implements Check {
     private final FusionConfig config;

@@ -3,7 +3,7 @@ package org.kingcobra.bft;
 import java.time.Duration;
 import org.kingcobra.bft.model.Identity;
 
-/** Connects to groups on several machines. It needs {@code io.netty:netty-handler} 4.1 or 4.2 (docs/network.md). */
+/** Connects to groups on several machines. It needs {@code io.netty:netty-handler} 4.1 or 4.2 (docs/how-to/run-a-group.md). */
 public final class Clients {
     private Clients() {}
 

@@ -5,7 +5,7 @@ public enum CoreStatus implements Status {
     DONE(0),
     /**
      * The group no longer knows whether the operation was executed, and will never execute it. Its number is below its
-     * client's floor, or the client was idle for so long that it was evicted (docs/PROTOCOL.md, rule 16).
+     * client's floor, or the client was idle for so long that it was evicted (docs/explanation/protocol.md, rule 16).
      */
     EXPIRED(1),
     /**
@@ -46,7 +46,7 @@ public enum CoreStatus implements Status {
      * pending.
      */
     CHANGE_PENDING(13),
-    /** The replica began a new incarnation too few sequences ago (docs/PROTOCOL.md, section 6). */
+    /** The replica began a new incarnation too few sequences ago (docs/explanation/protocol.md, section 6). */
     REJOINED_TOO_SOON(14),
     /** The service answers ordered commands only. */
     NOT_READABLE(15),

@@ -1,6 +1,6 @@
 package org.kingcobra.bft;
 
-/** The crashes that a replica's votes survive (docs/PROTOCOL.md, rule 10). */
+/** The crashes that a replica's votes survive (docs/explanation/protocol.md, rule 10). */
 public enum Durability {
     /** A vote is sent only after it is on disk. A crash of all replicas at once loses no acknowledged command. */
     DURABLE,

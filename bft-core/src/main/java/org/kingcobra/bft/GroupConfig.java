@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group on several machines, as its {@code group.yaml} describes it (docs/network.md). It holds no secret.
+ * A group on several machines, as its {@code group.yaml} describes it (docs/how-to/run-a-group.md). It holds no secret.
  *
  * @param genesis the keys of the first replicas. It never changes, and its nonce commits to the rules
  * @param chain the configurations known when the file was written. A new process does not trust the keys they retired

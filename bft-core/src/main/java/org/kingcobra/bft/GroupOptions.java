@@ -275,7 +275,7 @@ public final class GroupOptions {
      * @param batchEnvelopesMax the most envelopes ordered as one batch
      * @param envelopeBytesMax the largest envelope that is accepted
      * @param formatVersion the newest format that a replica of the engine {@code smart} sends, logs and reads. Replicas may differ in
-     *     it. A replica refuses to start on a log of a newer format (docs/formats.md)
+     *     it. A replica refuses to start on a log of a newer format (docs/reference/formats.md)
      * @param confirmedEpochMicros a time that the operator knows to have passed, or 0: see {@link #withConfirmedEpochMicros}
      * @param leaderTermMillis how long each leader serves: see {@link #withLeaderTermMillis}
      */
@@ -335,7 +335,7 @@ public final class GroupOptions {
 
         /**
          * Sets how long each leader serves before the next voter takes over. A slow or censoring leader does harm for one
-         * term at a time, and each hand-over pauses the group for about four message delays (docs/failover.md). A term lasts at
+         * term at a time, and each hand-over pauses the group for about four message delays (docs/explanation/failover.md). A term lasts at
          * least the leader timeout. Give all replicas the same value. The engine {@code bftsmart} has no terms.
          *
          * @param millis 10 to 600,000; the default is 5,000
@@ -353,7 +353,7 @@ public final class GroupOptions {
 
         /**
          * Consents to a jump of agreed time, which can never be undone. A replica reports its clock only if the reading is at
-         * most {@link #CLOCK_JUMP_DAYS_MAX} days after agreed time or after this moment (docs/operations.md).
+         * most {@link #CLOCK_JUMP_DAYS_MAX} days after agreed time or after this moment (docs/how-to/monitor.md).
          *
          * @param epochMicros today's date, in microseconds since the epoch. Take it from a person, never from the clock
          */

@@ -6,7 +6,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 
 /**
- * The permanent id of one operation, which makes a retry safe (docs/PROTOCOL.md, rule 16).
+ * The permanent id of one operation, which makes a retry safe (docs/explanation/protocol.md, rule 16).
  *
  * @param instance the id of the {@link ClientInstance} that sent it. Two instances of a key may use the same number
  * @param number counted by that instance, from 1

@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param index its position in the batch, from 0
  * @param payload the bytes for the service to decode
  * @param agreedTimeMicros the group's agreed time in microseconds since the epoch, which never goes back
- *     (docs/PROTOCOL.md, rule 12). It is 0 until f+1 replicas have reported their clocks. A {@link ReplicaGroup} waits
+ *     (docs/explanation/protocol.md, rule 12). It is 0 until f+1 replicas have reported their clocks. A {@link ReplicaGroup} waits
  *     for that when it starts
  * @param origin the signed envelope that holds the command
  */

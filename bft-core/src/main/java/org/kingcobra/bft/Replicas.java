@@ -36,7 +36,7 @@ public final class Replicas {
     }
 
     /**
-     * Starts one replica of a group on several machines (docs/network.md). Returns when it listens, without waiting for
+     * Starts one replica of a group on several machines (docs/how-to/run-a-group.md). Returns when it listens, without waiting for
      * the others. All replicas must mount the same services. It needs {@code io.netty:netty-handler} 4.1 or 4.2.
      *
      * @param id its seat

@@ -40,7 +40,7 @@ final class SimReplayCommand implements Callable<Integer> {
     @Option(
             names = "--bug",
             paramLabel = "NAME",
-            description = "plant this bug first; docs/planted-bugs.md lists a schedule for each")
+            description = "plant this bug first; docs/reference/planted-bugs.md lists a schedule for each")
     private @Nullable String bug;
 
     @Override

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Measures the most expensive envelope of each command on one replica, and prints the table (docs/costs.md). The system
+ * Measures the most expensive envelope of each command on one replica, and prints the table (docs/reference/limits-and-costs.md). The system
  * property {@code only} selects the rows that contain its text.
  */
 @Tag("nightly")

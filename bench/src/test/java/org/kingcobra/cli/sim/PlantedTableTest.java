@@ -43,11 +43,11 @@ class PlantedTableTest {
         assertTrue(table.contains("Median shrunk plan: 2 faults"), table);
     }
 
-    /** {@code docs/planted-bugs.md} lists exactly the existing bugs, and reports each as found. */
+    /** {@code docs/reference/planted-bugs.md} lists exactly the existing bugs, and reports each as found. */
     @Test
     void thePublishedTableListsEveryBugAsFound() throws IOException {
         TreeMap<String, String> rows = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("..", "docs", "planted-bugs.md"))) {
+        for (String line : Files.readAllLines(Path.of("..", "docs/reference/planted-bugs.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 rows.put(row.group(1), line);

@@ -172,7 +172,7 @@ class SimCommandsTest {
     @Test
     void aScheduleOfTheTableIsReplayedWithItsBug() throws IOException {
         String start = "- `same-vote-counts-again`: `";
-        String replay = Files.readAllLines(Path.of("..", "docs", "planted-bugs.md")).stream()
+        String replay = Files.readAllLines(Path.of("..", "docs/reference/planted-bugs.md")).stream()
                 .filter(line -> line.startsWith(start))
                 .map(line -> line.substring(start.length(), line.length() - 1))
                 .findFirst()
@@ -186,7 +186,7 @@ class SimCommandsTest {
 
     @Test
     void theDocumentationNamesAllThatAReplayStringMayHold() throws IOException {
-        String text = Files.readString(Path.of("..", "docs", "cli.md"));
+        String text = Files.readString(Path.of("..", "docs/reference/cli.md"));
         Stream.of(
                         Behaviour.values(),
                         ClientFaultKind.values(),

@@ -26,7 +26,7 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 
 /**
- * Changes the replicas and clients of a running group (docs/reconfiguration.md). Each change returns once it is in force. It first
+ * Changes the replicas and clients of a running group (docs/explanation/reconfiguration.md). Each change returns once it is in force. It first
  * waits for an earlier change. Safe to call from any thread.
  *
  * <p>A refusal is a {@link Reply.CommandFailedException} with the reason. A change that takes longer than the timeout

@@ -5,7 +5,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A check of signatures, as a pure function. {@link Ed25519} is the real one (docs/PROTOCOL.md, rule 3). A simulation
+ * A check of signatures, as a pure function. {@link Ed25519} is the real one (docs/explanation/protocol.md, rule 3). A simulation
  * may use a faster scheme that none of its actors can forge.
  */
 @FunctionalInterface

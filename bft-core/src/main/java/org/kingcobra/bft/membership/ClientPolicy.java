@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 
 /**
- * The rule for the clients that a group serves (docs/reconfiguration.md). It always serves its authority, its replicas,
+ * The rule for the clients that a group serves (docs/explanation/reconfiguration.md). It always serves its authority, its replicas,
  * the registrar and the clients on its list.
  *
  * @param restricted false serves everybody

@@ -1,4 +1,4 @@
-/** The members of a group, and the signed chain of configurations from its genesis (docs/reconfiguration.md). */
+/** The members of a group, and the signed chain of configurations from its genesis (docs/explanation/reconfiguration.md). */
 @NullMarked
 package org.kingcobra.bft.membership;
 

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.Optional;
 
 /**
- * A version of the messages between replicas and of their logs (docs/formats.md). Signed and hashed bytes are equal in
+ * A version of the messages between replicas and of their logs (docs/reference/formats.md). Signed and hashed bytes are equal in
  * all versions. A replica reads every version up to its own, so a group can be upgraded one replica at a time.
  */
 public enum FormatVersion {

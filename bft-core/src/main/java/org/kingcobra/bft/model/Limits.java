@@ -25,7 +25,7 @@ public final class Limits {
     /** The most operations in one envelope. */
     public static final int ENVELOPE_OPERATIONS_MAX = 8_192;
 
-    /** How far a client's operation numbers may exceed its floor (docs/PROTOCOL.md, rule 16). */
+    /** How far a client's operation numbers may exceed its floor (docs/explanation/protocol.md, rule 16). */
     public static final int WINDOW_OPERATIONS = 1 << 14;
 
     /** The most instances of one key that a replica serves at the same time. */

@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.Digest;
 
 /**
  * The old tiles of one replica's {@link MerkleLog}s. A checkpoint holds only their roots. Every read is verified against
- * these. Services do not call this class. See docs/ledger.md.
+ * these. Services do not call this class. See docs/explanation/ledger.md.
  */
 public final class Archive {
     /** The lowest levels of a path come from one read of 4 KiB. */

@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The one file format of receipts and of proofs against replicas, which {@code kingcobra verify} reads. docs/formats.md
+ * The one file format of receipts and of proofs against replicas, which {@code kingcobra verify} reads. docs/reference/formats.md
  * has the layout. Trust nothing in a file before {@link #verify} has accepted it.
  *
  * <pre>{@code

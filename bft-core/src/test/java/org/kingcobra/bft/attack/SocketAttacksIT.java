@@ -56,7 +56,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** Attacks on one group over TLS (docs/attacks.md). After each, all four replicas must hold the honest history. */
+/** Attacks on one group over TLS (docs/reference/attacks.md). After each, all four replicas must hold the honest history. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SocketAttacksIT {
     private final Set<Integer> stolenSeats = new TreeSet<>();

@@ -2,7 +2,7 @@ package org.kingcobra.fusion.service;
 
 import org.kingcobra.bft.state.Leases;
 
-/** The limits of the service's state, and the costs of its commands. docs/costs.md gives the totals. */
+/** The limits of the service's state, and the costs of its commands. docs/reference/limits-and-costs.md gives the totals. */
 final class FusionLimits {
     private FusionLimits() {}
 

@@ -183,7 +183,7 @@ class HonestSensorsTest {
                 .filter(number -> rig.record(number).counts().alarms() > 0)
                 .count();
         String row = "| " + halfWidth + " | " + alone + " | " + inChannel + " | " + alarmed + " |";
-        assertTrue(Files.readAllLines(Path.of("../docs/FUSION.md")).contains(row), row);
+        assertTrue(Files.readAllLines(Path.of("../docs/explanation/fusion.md")).contains(row), row);
     }
 
     private static void replay(List<Map<Integer, Interval>> rounds, FusionRig rig) {

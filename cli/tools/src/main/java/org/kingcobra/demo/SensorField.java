@@ -100,7 +100,7 @@ public record SensorField(
                 .toList();
     }
 
-    /** How many sensors may be faulty: fewer than a third, so that honest widths bound the result (docs/FUSION.md). */
+    /** How many sensors may be faulty: fewer than a third, so that honest widths bound the result (docs/explanation/fusion.md). */
     int tau() {
         return (sensors.size() - 1) / 3;
     }

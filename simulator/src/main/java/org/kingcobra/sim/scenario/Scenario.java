@@ -478,7 +478,7 @@ public final class Scenario {
         }
     }
 
-    /** The format versions that replicas run (docs/formats.md). */
+    /** The format versions that replicas run (docs/reference/formats.md). */
     public enum Formats {
         FORMAT1,
         FORMAT2,

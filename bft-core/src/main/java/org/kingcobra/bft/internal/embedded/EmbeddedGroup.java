@@ -38,7 +38,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
-/** A group of {@link RunningReplica}s in one JVM. They order by docs/PROTOCOL.md, and pass their messages from thread to thread. */
+/** A group of {@link RunningReplica}s in one JVM. They order by docs/explanation/protocol.md, and pass their messages from thread to thread. */
 public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
     /** The name of the library's own engine. */
     static final String ENGINE = "smart";

@@ -11,7 +11,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * The group's clock as a replicated value (docs/PROTOCOL.md, rule 12). It holds each voter's latest reading, and the
+ * The group's clock as a replicated value (docs/explanation/protocol.md, rule 12). It holds each voter's latest reading, and the
  * time that at least one correct replica has reached. That time never goes back, and f replicas cannot push it ahead of
  * every correct clock. A new reading replaces its replica's previous one, even if it is earlier, so a corrected clock
  * counts again.

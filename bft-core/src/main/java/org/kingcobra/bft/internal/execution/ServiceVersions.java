@@ -23,7 +23,7 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * The services in force and the announcements of the replicas, as replicated state (docs/PROTOCOL.md, rule 19). No rule
+ * The services in force and the announcements of the replicas, as replicated state (docs/explanation/protocol.md, rule 19). No rule
  * here looks at this replica's own mounts, so replicas of different releases switch at the same sequence.
  */
 final class ServiceVersions {

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Message;
 
 /**
- * PING, PONG, SUSPECT and the leader timeout: they decide when the group leaves its leader (rule 7, docs/failover.md).
+ * PING, PONG, SUSPECT and the leader timeout: they decide when the group leaves its leader (rule 7, docs/explanation/failover.md).
  * A suspicion is no promise, so a replica may send it early and be wrong. Only Q suspicions lead to STOP. Sources: the
  * pre-vote of Ongaro, 2014, section 9.6; the echo of Bracha, 1987; the growing timeout of Chandra and Toueg, JACM 1996.
  */

@@ -6,7 +6,7 @@
  * Admitting}, {@code Proposing} and {@code Voting}. {@code FailureDetector} and {@code LeaderChange} replace a leader.
  * {@code Checkpoints} cuts the log, and {@code Retransmission} repairs losses.
  *
- * <p>Each rule reads "On event, if condition: action". Rule numbers are those of docs/PROTOCOL.md, section 13.
+ * <p>Each rule reads "On event, if condition: action". Rule numbers are those of docs/explanation/protocol.md, section 13.
  */
 @NullMarked
 package org.kingcobra.bft.internal.order;

@@ -1,6 +1,6 @@
 /**
  * A whole replica as one pure step: ordering, state transfer and execution, without threads, clocks, links and disks.
- * Simulations and production run the same code. Rule numbers are those of docs/PROTOCOL.md. Open {@link
+ * Simulations and production run the same code. Rule numbers are those of docs/explanation/protocol.md. Open {@link
  * org.kingcobra.bft.internal.replica.ReplicaNode} first.
  */
 @NullMarked

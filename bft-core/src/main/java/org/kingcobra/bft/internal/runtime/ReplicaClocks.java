@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets every running replica submit readings of its clock, as its own client (docs/PROTOCOL.md, rule 12). Agreed time never goes
+ * Lets every running replica submit readings of its clock, as its own client (docs/explanation/protocol.md, rule 12). Agreed time never goes
  * back, so a reading that is far ahead of it is withheld until the operator confirms the date.
  */
 public final class ReplicaClocks {

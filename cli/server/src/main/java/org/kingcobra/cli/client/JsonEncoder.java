@@ -40,7 +40,7 @@ import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.cli.SafeText;
 
-/** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/cli.md describes the JSON. */
+/** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/reference/cli.md describes the JSON. */
 final class JsonEncoder {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

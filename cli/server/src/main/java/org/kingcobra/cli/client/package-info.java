@@ -1,4 +1,4 @@
-/** {@code kingcobra client} and {@code kingcobra gateway}: three ways into one {@link TextClient}. See docs/gateway.md. */
+/** {@code kingcobra client} and {@code kingcobra gateway}: three ways into one {@link TextClient}. See docs/how-to/use-the-gateway.md. */
 @NullMarked
 package org.kingcobra.cli.client;
 

@@ -1,4 +1,4 @@
-/** The HTTP port of a replica process. See docs/operations.md. */
+/** The HTTP port of a replica process. See docs/how-to/monitor.md. */
 @NullMarked
 package org.kingcobra.cli.monitor;
 

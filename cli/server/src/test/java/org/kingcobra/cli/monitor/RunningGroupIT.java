@@ -126,7 +126,7 @@ class RunningGroupIT {
 
     private void runTheClient() throws IOException {
         List<MatchResult> steps = Pattern.compile("\\$ kingcobra (.*)\n(.*\n)")
-                .matcher(Files.readString(DOCS.resolve("gateway.md")))
+                .matcher(Files.readString(DOCS.resolve("how-to/use-the-gateway.md")))
                 .results()
                 .toList();
         assertEquals(4, steps.size());
@@ -148,7 +148,7 @@ class RunningGroupIT {
     private static void assertNamesAreReal(String scraped) throws IOException {
         assertEquals(
                 found("# TYPE (kingcobra_\\w+?)(_max)? ", scraped),
-                found("`(kingcobra_\\w+)`", Files.readString(DOCS.resolve("operations.md"))));
+                found("`(kingcobra_\\w+)`", Files.readString(DOCS.resolve("how-to/monitor.md"))));
         List<String> queries =
                 new ArrayList<>(found("expr: (.*)", Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
         queries.addAll(new ObjectMapper()

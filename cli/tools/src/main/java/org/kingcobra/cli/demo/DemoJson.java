@@ -13,7 +13,7 @@ import org.kingcobra.demo.InvariantCheck;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
 
-/** The demo's report for programs (docs/cli.md). */
+/** The demo's report for programs (docs/reference/cli.md). */
 final class DemoJson {
     private static final String SCHEMA = "kingcobra.demo";
     private static final int SCHEMA_VERSION = 2;

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
             "Optional fields: name, goods, supply. Several markets: {\"cases\": [...]}.",
             "A table has the columns buyer,budget and one for each good, with an optional row supply.",
             "Or it has the columns buyer,good,utility,budget and optionally supply.",
-            "See docs/prices.md."
+            "See docs/reference/economy.md."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class EquilibriumCommand implements Callable<Integer> {

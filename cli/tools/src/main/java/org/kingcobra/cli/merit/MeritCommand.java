@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
             "",
             "The table has the columns rater,ratee,rating,time. A rating is a whole number from -10 to 10.",
             "The newest rating of a pair counts, and it loses half of its weight after each 30 days.",
-            "Merit is (trust + 1) / (trust + blame + 2), so 0.5 means that the seeds know nothing. See docs/advice.md.",
+            "Merit is (trust + 1) / (trust + blame + 2), so 0.5 means that the seeds know nothing. See docs/explanation/advice.md.",
             "",
             "Exit status: 0, 1 after a malformed line, 2 for wrong usage."
         })

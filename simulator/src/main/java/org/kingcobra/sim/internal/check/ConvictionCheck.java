@@ -24,7 +24,7 @@ import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I24: the replicated record convicts no honest replica (docs/PROTOCOL.md, rules 20 and 21). Only convicted voters are skipped
+ * I24: the replicated record convicts no honest replica (docs/explanation/protocol.md, rules 20 and 21). Only convicted voters are skipped
  * as leaders, and at most f. Standbys replace only convicted voters, and at most f.
  */
 final class ConvictionCheck implements Check {

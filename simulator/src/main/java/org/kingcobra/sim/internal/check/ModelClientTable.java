@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 
 /**
- * A second, naive implementation of the rules for operation numbers (docs/PROTOCOL.md, rule 16). It keeps one entry for
+ * A second, naive implementation of the rules for operation numbers (docs/explanation/protocol.md, rule 16). It keeps one entry for
  * each operation for ever. It tracks which clients have an entry in the table, because that decides which numbers have
  * expired.
  */

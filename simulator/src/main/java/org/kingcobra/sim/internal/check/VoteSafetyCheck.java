@@ -32,7 +32,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I15: an honest replica never signs a vote that contradicts an earlier one, in any run of its incarnation. The
- * argument for safety (docs/PROTOCOL.md, section 11) rests on this alone. A breach is found when it happens, even if it
+ * argument for safety (docs/explanation/protocol.md, section 11) rests on this alone. A breach is found when it happens, even if it
  * does no harm in the run.
  */
 final class VoteSafetyCheck implements Check {

@@ -23,7 +23,7 @@ import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I18: all voters decide two things alike, however far they have executed (docs/PROTOCOL.md, sections 2 and 6). A batch
+ * I18: all voters decide two things alike, however far they have executed (docs/explanation/protocol.md, sections 2 and 6). A batch
  * has one verdict at a sequence, and a membership that was ordered at s decides from s+W on. An error here seldom does
  * harm in the same run, so the rule itself is checked.
  */

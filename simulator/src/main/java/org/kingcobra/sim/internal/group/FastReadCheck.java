@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * I7 for one fast read: the answers that its client has received prove the result fresh (docs/PROTOCOL.md, section 9). A client
+ * I7 for one fast read: the answers that its client has received prove the result fresh (docs/explanation/protocol.md, section 9). A client
  * that believes too early seldom gets a stale result, so the history alone would seldom show the fault.
  */
 final class FastReadCheck {

@@ -18,7 +18,7 @@ import org.kingcobra.sim.workload.Workload;
  * time every correct client must get its replies and all correct replicas must converge.
  */
 public final class SimRun {
-    /** The longest leader timeout, as a multiple of the first (docs/PROTOCOL.md, section 8). */
+    /** The longest leader timeout, as a multiple of the first (docs/explanation/protocol.md, section 8). */
     private static final int TIMEOUT_FACTOR_MAX = 64;
 
     private static final long CONVERGED_EVERY_MICROS = 20_000;

@@ -21,7 +21,7 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/failover.md). */
+/** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/explanation/failover.md). */
 class FailoverTest {
     private static final OrderSettings FAST = OrderSettings.DEFAULT
             .withWindow(8, 16)

@@ -1,6 +1,6 @@
 /**
  * Value and prices: bills of materials, market equilibria, price adjustment, trading networks and indices.
- * All are deterministic functions without replicated state. See docs/prices.md.
+ * All are deterministic functions without replicated state. See docs/reference/economy.md.
  */
 @NullMarked
 package org.kingcobra.mac.economy.price;
