@@ -18,6 +18,7 @@
     </licenses>
 
     <modules>
+        <module>bft-core/bom</module>
         <module>bft-core</module>
         <module>bft-core/bftsmart</module>
         <module>brooks-iyengar</module>

@@ -17,9 +17,17 @@
     <properties>
         <!-- the oldest that README promises: the applications are built with it, whatever builds this -->
         <oldest.maven.version>3.8.7</oldest.maven.version>
+        <!-- Maven Central has no Gradle, so it must be installed -->
+        <gradle.executable>gradle</gradle.executable>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>kingcobra-bom</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+        </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
             <artifactId>simulator</artifactId>
@@ -82,6 +90,51 @@
                             <goal>install</goal>
                             <goal>run</goal>
                         </goals>
+                    </execution>
+                    <execution>
+                        <id>example-with-maven</id>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <projectsDirectory>../../docs/examples</projectsDirectory>
+                            <cloneProjectsTo>${project.build.directory}/example</cloneProjectsTo>
+                            <cloneClean>true</cloneClean>
+                            <goals>
+                                <goal>verify</goal>
+                                <goal>exec:java</goal>
+                            </goals>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>generated-sources</id>
+                        <phase>none</phase>
+                    </execution>
+                    <execution>
+                        <id>example-with-gradle</id>
+                        <phase>verify</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target>
+                                <property name="copy" value="${project.build.directory}/example-with-gradle"/>
+                                <delete dir="${copy}"/>
+                                <copy todir="${copy}">
+                                    <fileset dir="../../docs/examples/project" includes="*.kts,src/**"/>
+                                </copy>
+                                <exec executable="${gradle.executable}" dir="${copy}" failonerror="true">
+                                    <arg value="-Dmaven.repo.local=${project.build.directory}/repository"/>
+                                    <arg line="--no-daemon --warning-mode=fail test run"/>
+                                </exec>
+                            </target>
+                        </configuration>
                     </execution>
                 </executions>
             </plugin>

@@ -9,7 +9,7 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Replicas;
 
-/** README's first example. The other applications use it from this project's jar. */
+/** A small state machine. The other applications use it from this project's jar. */
 public final class Guestbook implements StateMachine {
     private String entries = "";
 

@@ -1,0 +1,38 @@
+plugins {
+    application
+}
+
+version = "1.0"
+
+repositories {
+    mavenCentral()
+    mavenLocal { // where `mvn install` puts KingCobra
+        content { includeGroup("org.kingcobra") }
+    }
+}
+
+dependencies {
+    implementation(platform("org.kingcobra:kingcobra-bom:0.1.0-SNAPSHOT"))
+    implementation("org.kingcobra:bft-core")
+    runtimeOnly("org.slf4j:slf4j-simple:2.0.20")
+
+    testImplementation("org.kingcobra:simulator")
+    testImplementation("org.junit.jupiter:junit-jupiter:5.14.4")
+    testRuntimeOnly("org.junit.platform:junit-platform-launcher")
+}
+
+application {
+    mainClass = "com.example.Main"
+}
+
+tasks.withType<JavaCompile> {
+    options.release = 17
+}
+
+tasks.test {
+    useJUnitPlatform()
+    testLogging {
+        events("passed", "failed")
+        setExceptionFormat("full") // shows the simulator's report
+    }
+}
