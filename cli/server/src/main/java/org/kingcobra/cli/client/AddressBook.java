@@ -2,8 +2,6 @@ package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Iterables;
-import com.google.protobuf.ByteString;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -14,19 +12,8 @@ import org.kingcobra.request.RequestId;
 
 /** Keys as people write them: by a name from the group's configuration, or as 64 hexadecimal digits. */
 record AddressBook(Map<String, ClientId> keys) {
-    private static final int HEX_DIGITS = 2 * ClientId.BYTES;
-
     ClientId key(String text) {
-        ClientId known = keys.get(text);
-        if (known != null) {
-            return known;
-        }
-        checkArgument(
-                text.length() == HEX_DIGITS && text.chars().allMatch(HexFormat::isHexDigit),
-                "expected a key of 64 hexadecimal digits or one of %s, got %s",
-                Iterables.limit(keys.keySet(), 16),
-                SafeText.of(text));
-        return new ClientId(ByteString.fromHex(text));
+        return JsonEncoder.key(keys, text);
     }
 
     String name(ClientId key) {

@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.Client;
@@ -41,6 +42,8 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Receipt;
@@ -49,6 +52,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
 import org.kingcobra.bft.schema.ApiSchema.Kind;
 import org.kingcobra.cli.SafeText;
@@ -57,7 +61,7 @@ import org.kingcobra.cli.SafeText;
  * Turns HTTP requests into calls of typed services, under one key (docs/how-to/call-over-http.md). Every method may block,
  * and is safe to call from any thread.
  */
-final class HttpApi {
+public final class HttpApi {
     static final String JSON = "application/json";
     static final String RECEIPT = "application/cbor";
     static final String EVENT_STREAM = "text/event-stream";
@@ -80,8 +84,9 @@ final class HttpApi {
         void send(String text);
     }
 
-    private final TextClient text;
-    private final AddressBook names;
+    private final Client client;
+    private final Map<String, ClientId> names;
+    private final Consumer<ClientException> onEnded;
     private final Optional<String> token;
 
     /** It has one key. All requests that wait for the group's description share one attempt, and so its failure. */
@@ -90,16 +95,26 @@ final class HttpApi {
     /** Parsed JSON takes many times the memory of its text. */
     private final Semaphore parsers = new Semaphore(2);
 
-    /** @param token that each request must bring. Without one, a request must name a loopback host */
-    HttpApi(TextClient text, Predicate<Entry> isServed, Optional<String> token) {
-        this.text = text;
-        this.names = text.names();
+    /**
+     * @param names that a caller may write in place of a key
+     * @param token that each request must bring. Without one, a request must name a loopback host
+     * @param onEnded is called when a request finds that the client has ended for good
+     */
+    public HttpApi(
+            Client client,
+            Map<String, ClientId> names,
+            Predicate<Entry> isServed,
+            Optional<String> token,
+            Consumer<ClientException> onEnded) {
+        this.client = client;
+        this.names = names;
+        this.onEnded = onEnded;
         this.token = token;
         // A request of the idempotency service holds any other, so it would reach services that are not served.
         Predicate<Entry> served = isServed.and(entry -> !entry.service().equals(IdempotencyService.NAME));
         this.routes = CacheBuilder.newBuilder()
                 .expireAfterWrite(SCHEMA_LIFETIME)
-                .build(CacheLoader.from(() -> new HttpRoutes(Describe.ask(text.client()), served)));
+                .build(CacheLoader.from(() -> new HttpRoutes(Describe.ask(client), served)));
     }
 
     /** Checks the sender. It needs only the headers, so a stranger's body is never read. */
@@ -144,8 +159,16 @@ final class HttpApi {
         } catch (RefusedException e) {
             exchange.respond(HttpProblem.of(e.reply()).response());
         } catch (ClientException | CompletionException e) {
-            exchange.respond(unanswered(text.causeOf(e)).response());
+            exchange.respond(unanswered(causeOf(e)).response());
         }
+    }
+
+    private Throwable causeOf(RuntimeException failure) {
+        Throwable cause = failure instanceof CompletionException ? requireNonNull(failure.getCause()) : failure;
+        if (cause instanceof GroupStoppedException || cause instanceof GroupClosedException) {
+            onEnded.accept((ClientException) cause);
+        }
+        return cause;
     }
 
     private static HttpProblem unanswered(Throwable cause) {
@@ -209,7 +232,7 @@ final class HttpApi {
         try {
             return routes.getUnchecked(true);
         } catch (UncheckedExecutionException e) {
-            Throwable cause = text.causeOf((RuntimeException) requireNonNull(e.getCause()));
+            Throwable cause = causeOf((RuntimeException) requireNonNull(e.getCause()));
             throw cause instanceof ClientNotPermittedException || cause instanceof RefusedException
                     ? (RuntimeException) cause
                     : new NotSentException("the group does not answer: try again, or check its status");
@@ -254,26 +277,26 @@ final class HttpApi {
         try {
             return known.decode(path, bytes)
                     .or(() -> routes().decode(path, bytes)) // The service may have a later version.
-                    .orElseGet(() -> TypedVerbs.undecoded(bytes));
+                    .orElseGet(() -> JsonDecoder.undecoded(bytes));
         } catch (ClientException | RefusedException e) {
-            return TypedVerbs.undecoded(bytes);
+            return JsonDecoder.undecoded(bytes);
         }
     }
 
     private FullHttpResponse call(HttpRoutes known, String path, ByteString payload, HttpHeaders headers)
             throws HttpProblem {
-        Optional<ReceiptRecorder> recorder = Optional.of(new ReceiptRecorder(text.client(), /* recordsQueries= */ true))
+        Optional<ReceiptRecorder> recorder = Optional.of(new ReceiptRecorder(client, /* recordsQueries= */ true))
                 .filter(unused -> Ascii.equalsIgnoreCase(headers.get(HttpHeaderNames.ACCEPT, ""), RECEIPT));
-        Client client = recorder.isPresent() ? recorder.get() : text.client();
+        Client caller = recorder.isPresent() ? recorder.get() : client;
         String id = headers.get(IDEMPOTENCY_KEY);
         Reply reply;
         try {
             if (known.at(path).kind() == Kind.QUERY) {
-                reply = client.read(NamedRequest.TAG, payload);
+                reply = caller.read(NamedRequest.TAG, payload);
             } else {
                 reply = id == null
-                        ? client.execute(NamedRequest.TAG, payload)
-                        : RequestIds.execute(client, id.replaceFirst("^\"(.*)\"$", "$1"), NamedRequest.TAG, payload);
+                        ? caller.execute(NamedRequest.TAG, payload)
+                        : RequestIds.execute(caller, id.replaceFirst("^\"(.*)\"$", "$1"), NamedRequest.TAG, payload);
             }
         } catch (ResultForgottenException e) {
             if (!e.effective()) {
@@ -305,7 +328,7 @@ final class HttpApi {
                 "expected the number of an event as %s",
                 LAST_EVENT_ID);
         AtomicLong last = new AtomicLong(resumed == null ? -1 : Long.parseLong(resumed));
-        exchange.stream(text.client().subscribe(topic, event -> {
+        exchange.stream(client.subscribe(topic, event -> {
             long before = last.getAndSet(event.number());
             if (before >= 0 && event.number() != before + 1) {
                 exchange.send("event: gap\ndata: {\"after\":" + before + ",\"next\":" + event.number() + "}\n\n");

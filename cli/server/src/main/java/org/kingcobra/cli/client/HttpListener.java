@@ -39,6 +39,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -57,13 +58,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
-import org.kingcobra.cli.UsageException;
 
 /**
  * The sockets of the HTTP gateway. A connection has one request at a time, which a thread of its own may block on. So the
  * connections bound the threads and the memory.
  */
-final class HttpListener implements AutoCloseable {
+public final class HttpListener implements AutoCloseable {
     static final int BODY_BYTES_MAX = 256 << 10;
 
     /** A stream whose reader falls this far behind is closed. */
@@ -76,7 +76,7 @@ final class HttpListener implements AutoCloseable {
     private static final int DRAIN_SECONDS_MAX = 20;
 
     /** @param requestTime for a request to arrive, from the connection's start or the last response on */
-    record Limits(int connections, Duration requestTime) {}
+    public record Limits(int connections, Duration requestTime) {}
 
     private final HttpApi api;
     private final Limits limits;
@@ -91,8 +91,9 @@ final class HttpListener implements AutoCloseable {
     /** Oldest first, until they are closed and their calls have ended. For the event loop only. */
     private final Set<Connection> connections = new LinkedHashSet<>();
 
-    HttpListener(HttpApi api, InetSocketAddress address, Optional<SslContext> tls, Limits limits, Consumer<String> log)
-            throws UsageException {
+    public HttpListener(
+            HttpApi api, InetSocketAddress address, Optional<SslContext> tls, Limits limits, Consumer<String> log)
+            throws IOException {
         this.api = api;
         this.limits = limits;
         this.log = log;
@@ -113,12 +114,12 @@ final class HttpListener implements AutoCloseable {
         listener = bound.channel();
         if (!bound.isSuccess()) {
             close();
-            throw new UsageException(
-                    "cannot listen on " + address + ": " + bound.cause().getMessage() + ". Choose another --http");
+            throw new IOException(
+                    "cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
         }
     }
 
-    int port() {
+    public int port() {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 

@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,7 +103,14 @@ final class HttpOptions {
             Predicate<ApiSchema.Entry> isServed = entry -> (mayCommand || entry.kind() != ApiSchema.Kind.COMMAND)
                     && (services.isEmpty() || services.contains(entry.service()));
             warnOfUnknownServices(client.client(), log);
-            HttpListener listener = new HttpListener(new HttpApi(client, isServed, token), address, tls, LIMITS, log);
+            HttpApi api =
+                    new HttpApi(client.client(), client.names().keys(), isServed, token, client.ended()::complete);
+            HttpListener listener;
+            try {
+                listener = new HttpListener(api, address, tls, LIMITS, log);
+            } catch (IOException e) {
+                throw new UsageException(e.getMessage() + ". Choose another --http");
+            }
             announce.accept("gateway serves " + (tls.isPresent() ? "https" : "http") + "://"
                     + new Address(parsed.host(), listener.port()) + "/openapi.json");
             return listener;

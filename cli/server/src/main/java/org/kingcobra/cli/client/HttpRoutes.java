@@ -56,7 +56,7 @@ final class HttpRoutes {
     /** The answer or the event of a path as JSON. It is empty if the bytes do not fit this version. */
     Optional<String> decode(String path, ByteString bytes) {
         return Optional.ofNullable(byPath.get(path))
-                .flatMap(entry -> TypedVerbs.decoded(
+                .flatMap(entry -> JsonDecoder.decoded(
                         schema, bytes, unused -> entry.answer().orElse(entry.type())));
     }
 

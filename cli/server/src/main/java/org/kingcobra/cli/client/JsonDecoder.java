@@ -11,8 +11,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.function.Function;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Form;
@@ -22,24 +24,38 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
 /** Prints an encoded value of a type of an {@link ApiSchema} as one line of JSON, in ASCII. {@link JsonEncoder} reads it. */
-final class JsonDecoder {
+public final class JsonDecoder {
     /** A type may contain itself, and the bytes of a receipt may be anybody's. */
     private static final int DEPTH_MAX = 128;
 
     private final ApiSchema schema;
     private int depth;
 
-    JsonDecoder(ApiSchema schema) {
+    public JsonDecoder(ApiSchema schema) {
         this.schema = schema;
     }
 
     /** Throws {@link IllegalArgumentException} if the bytes do not fit, as when they have a field of a later version. */
-    String decode(int type, ByteString bytes) {
+    public String decode(int type, ByteString bytes) {
         try {
             return message(schema.type(type), bytes);
         } catch (IOException | MalformedStateException e) {
             throw new IllegalArgumentException(
                     "expected a " + schema.type(type).name() + " from the group: " + e.getMessage(), e);
+        }
+    }
+
+    /** The JSON of bytes that fit no known type. */
+    public static String undecoded(ByteString bytes) {
+        return "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}";
+    }
+
+    /** As {@link #decode}, but empty if the bytes do not fit. */
+    public static Optional<String> decoded(ApiSchema schema, ByteString bytes, Function<ApiSchema, Integer> type) {
+        try {
+            return Optional.of(new JsonDecoder(schema).decode(type.apply(schema), bytes));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
         }
     }
 

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
@@ -41,7 +42,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.cli.SafeText;
 
 /** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/reference/cli.md describes the JSON. */
-final class JsonEncoder {
+public final class JsonEncoder {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
@@ -67,11 +68,26 @@ final class JsonEncoder {
     }
 
     private final ApiSchema schema;
-    private final AddressBook names;
+    private final Map<String, ClientId> names;
 
-    JsonEncoder(ApiSchema schema, AddressBook names) {
+    /** @param names that the JSON may have in place of a key */
+    public JsonEncoder(ApiSchema schema, Map<String, ClientId> names) {
         this.schema = schema;
         this.names = names;
+    }
+
+    /** Reads one of the names, or 64 hexadecimal digits. Other text is an {@link IllegalArgumentException}. */
+    public static ClientId key(Map<String, ClientId> names, String text) {
+        ClientId known = names.get(text);
+        if (known != null) {
+            return known;
+        }
+        checkArgument(
+                text.length() == 2 * ClientId.BYTES && text.chars().allMatch(HexFormat::isHexDigit),
+                "expected a key of 64 hexadecimal digits or one of %s, got %s",
+                Iterables.limit(names.keySet(), 16),
+                SafeText.of(text));
+        return new ClientId(ByteString.fromHex(text));
     }
 
     /**
@@ -80,7 +96,7 @@ final class JsonEncoder {
      * @param path names the value in errors
      * @throws IllegalArgumentException if the JSON does not fit; the message names the field and the expected form
      */
-    ByteString encode(int type, String path, String json) {
+    public ByteString encode(int type, String path, String json) {
         try (JsonParser parser = JSON.createParser(json)) {
             checkArgument(parser.nextToken() != null, "expected JSON after %s", path);
             Node node = parse(parser);
@@ -238,7 +254,7 @@ final class JsonEncoder {
                 out.writeStringNoTag(text);
             }
             case BYTES -> out.writeByteArrayNoTag(HexFormat.of().parseHex(text));
-            case CLIENT_ID -> out.writeBytesNoTag(names.key(text).key());
+            case CLIENT_ID -> out.writeBytesNoTag(key(names, text).key());
             case DIGEST -> out.writeBytesNoTag(new Digest(ByteString.fromHex(text)).bytes());
             case UUID -> out.writeStringNoTag(UUID.fromString(text).toString());
             case LOCAL_DATE -> out.writeStringNoTag(LocalDate.parse(text).toString());
@@ -288,9 +304,7 @@ final class JsonEncoder {
             case CHARACTER -> "one character in quotes";
             case FLOAT, DOUBLE, BIG_DECIMAL -> "a number (" + type.name() + ")";
             case BYTES -> "pairs of hexadecimal digits";
-            case CLIENT_ID ->
-                "a key of 64 hexadecimal digits or one of "
-                        + Iterables.limit(names.keys().keySet(), 16);
+            case CLIENT_ID -> "a key of 64 hexadecimal digits or one of " + Iterables.limit(names.keySet(), 16);
             case DIGEST -> "64 hexadecimal digits";
             case UUID -> "a UUID";
             case LOCAL_DATE -> "a date such as \"2030-12-31\"";

@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /** A client for one verb of the command line. It gathers a receipt for each call, and keeps that of the last one. */
-final class ReceiptRecorder implements Client {
+public final class ReceiptRecorder implements Client {
     private final Client client;
     private final boolean recordsQueries;
     private Optional<Receipt<ByteString>> receipt = Optional.empty();
@@ -26,18 +26,18 @@ final class ReceiptRecorder implements Client {
     private int queries;
 
     /** @param recordsQueries false for a verb whose queries only prepare its command */
-    ReceiptRecorder(Client client, boolean recordsQueries) {
+    public ReceiptRecorder(Client client, boolean recordsQueries) {
         this.client = client;
         this.recordsQueries = recordsQueries;
     }
 
     /** The receipt of the call that decided the verb's outcome, if there is one. */
-    Optional<Receipt<ByteString>> last() {
+    public Optional<Receipt<ByteString>> last() {
         return receipt;
     }
 
     /** The reason why {@link #last} is empty. */
-    String obstacle() {
+    public String obstacle() {
         return obstacle;
     }
 

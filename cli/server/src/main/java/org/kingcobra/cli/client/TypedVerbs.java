@@ -6,10 +6,8 @@ import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -49,8 +47,8 @@ final class TypedVerbs {
                 allowsCommands || entry.kind() == Kind.QUERY,
                 "%s is a command: expected call, and a key that signs it (--as NAME)",
                 name);
-        ByteString body =
-                new JsonEncoder(schema, names).encode(entry.type(), name, words.size() > 1 ? words.get(1) : "{}");
+        ByteString body = new JsonEncoder(schema, names.keys())
+                .encode(entry.type(), name, words.size() > 1 ? words.get(1) : "{}");
         ByteString payload = new NamedRequest(name, body).encode();
         return entry.kind() == Kind.QUERY
                 ? Interpreter.Plan.answered(answer(
@@ -79,21 +77,9 @@ final class TypedVerbs {
 
     private String json(ByteString bytes, Function<ApiSchema, Integer> type) {
         ApiSchema last = known;
-        return decoded(last == null ? ask() : last, bytes, type)
-                .or(() -> decoded(ask(), bytes, type)) // The group may have switched to a later version.
-                .orElseGet(() -> undecoded(bytes));
-    }
-
-    static String undecoded(ByteString bytes) {
-        return "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}";
-    }
-
-    static Optional<String> decoded(ApiSchema schema, ByteString bytes, Function<ApiSchema, Integer> type) {
-        try {
-            return Optional.of(new JsonDecoder(schema).decode(type.apply(schema), bytes));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return JsonDecoder.decoded(last == null ? ask() : last, bytes, type)
+                .or(() -> JsonDecoder.decoded(ask(), bytes, type)) // The group may have switched to a later version.
+                .orElseGet(() -> JsonDecoder.undecoded(bytes));
     }
 
     /** A line for each entry. With a name, the lines of that entry and of the types within it. */

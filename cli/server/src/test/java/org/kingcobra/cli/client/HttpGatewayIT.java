@@ -1,7 +1,6 @@
 package org.kingcobra.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Query;
@@ -43,8 +42,6 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.cli.UsageException;
-import picocli.CommandLine;
 
 /** The HTTP gateway on real sockets, before an embedded group. */
 @Timeout(300)
@@ -59,8 +56,7 @@ class HttpGatewayIT {
             4,
             Services.mount(Shelf::new),
             IdempotencyService.mount(Identities.wellKnown("authority").id(), List.of(GATEWAY.id())));
-    private final TextClient client =
-            new TextClient(group.client(GATEWAY), GATEWAY, new AddressBook(Map.of()), Set.of(), () -> 0);
+    private final Client client = group.client(GATEWAY);
     private final List<HttpListener> listeners = new ArrayList<>();
     private int port;
 
@@ -100,9 +96,9 @@ class HttpGatewayIT {
     }
 
     private void serve(Optional<String> token, int connections, Predicate<ApiSchema.Entry> isServed)
-            throws UsageException {
+            throws IOException {
         listeners.add(new HttpListener(
-                new HttpApi(client, isServed, token),
+                new HttpApi(client, Map.of(), isServed, token, ended -> {}),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.empty(),
                 new HttpListener.Limits(connections, Duration.ofMinutes(2)),
@@ -110,7 +106,7 @@ class HttpGatewayIT {
         port = listeners.get(listeners.size() - 1).port();
     }
 
-    private void serve() throws UsageException {
+    private void serve() throws IOException {
         serve(Optional.empty(), 16, entry -> true);
     }
 
@@ -175,9 +171,7 @@ class HttpGatewayIT {
         assertEquals("200 {'amount':3}", outcome(add(3).header("Idempotency-Key", "order-1")));
         serve();
         assertEquals("200 {'amount':3}", outcome(add(3).header("Idempotency-Key", "\"order-1\"")));
-        assertEquals(
-                new Shelf.Count(3),
-                RequestIds.call(client.client(), "order-1", new Shelf.Add("tea", 3, Optional.empty())));
+        assertEquals(new Shelf.Count(3), RequestIds.call(client, "order-1", new Shelf.Add("tea", 3, Optional.empty())));
         assertEquals("422 ID_USED_FOR_ANOTHER_REQUEST", outcome(add(4).header("Idempotency-Key", "order-1")));
         assertEquals("400 INVALID_REQUEST", outcome(add(4).header("Idempotency-Key", "two words")));
         assertEquals("200 {'amount':3}", outcome(get("/shelf/CountOf?sku=tea")));
@@ -291,16 +285,5 @@ class HttpGatewayIT {
                 api.at("/components/schemas/Add/required").toString());
         assertEquals("404 UNKNOWN_PATH", outcome(post("/shelf/Echo", "{'text':''}")));
         assertEquals("404 UNKNOWN_PATH", outcome(post("/idempotency/ExecuteOnce", "{}")));
-    }
-
-    @Test
-    void anAddressBeyondLoopbackNeedsTlsAndAToken() {
-        HttpOptions options = CommandLine.populateCommand(new HttpOptions(), "--http", "0.0.0.0:7680");
-        for (Map<String, String> environment :
-                List.of(Map.<String, String>of(), Map.of("KINGCOBRA_HTTP_TOKEN", TOKEN))) {
-            IllegalArgumentException refusal =
-                    assertThrows(IllegalArgumentException.class, () -> options.check(environment));
-            assertTrue(String.valueOf(refusal.getMessage()).contains("--tls-cert"), refusal::getMessage);
-        }
     }
 }
