@@ -21,6 +21,7 @@
         <module>bft-core/bom</module>
         <module>bft-core</module>
         <module>bft-core/bftsmart</module>
+        <module>bft-core/http</module>
         <module>brooks-iyengar</module>
         <module>mac-state</module>
         <module>mac-state/economy</module>
@@ -126,6 +127,11 @@
             <dependency>
                 <groupId>org.kingcobra</groupId>
                 <artifactId>bft-bftsmart</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
+                <artifactId>bft-http</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -89,6 +89,7 @@ class ArchitectureTest {
             idempotency: bft schema service state
             metrics: bft
             verify: backup bft crypto execution log membership order schema wire
+            text:
             wire:
             engine: bft
             pool:
@@ -270,7 +271,7 @@ class ArchitectureTest {
     @CsvSource(delimiter = '|', textBlock = """
             bftsmart..                          | bft.internal.bftsmart bench.peer
             org.kingcobra.bft.internal.bftsmart | bft.internal.bftsmart bench.peer
-            io.netty..                          | bft.internal.net bft.internal.bftsmart cli.. bench..
+            io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
             io.micrometer..                     | bft.metrics cli..
             ..parquet..                         | cli.table
             org.apache.hadoop..                 | cli.table

@@ -13,7 +13,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.SortedMap;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;

@@ -1,6 +1,6 @@
 package org.kingcobra.cli.sim;
 
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workload;

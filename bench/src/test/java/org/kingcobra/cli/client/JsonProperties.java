@@ -16,6 +16,8 @@ import net.jqwik.api.ShrinkingMode;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.formats.DrawnType;
+import org.kingcobra.http.internal.JsonDecoder;
+import org.kingcobra.http.internal.JsonEncoder;
 
 /** The command line's JSON, for drawn types and drawn values. */
 class JsonProperties {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.internal.text.SafeText;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;

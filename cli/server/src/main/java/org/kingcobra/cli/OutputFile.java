@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.kingcobra.bft.internal.text.SafeText;
 
 /** Checks and writes an output file that the user names. */
 public final class OutputFile {

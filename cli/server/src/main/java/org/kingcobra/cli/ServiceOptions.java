@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.backup.GroupRecord;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.time.EventNetService;

@@ -5,8 +5,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.http.internal.JsonEncoder;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.RequestId;
 

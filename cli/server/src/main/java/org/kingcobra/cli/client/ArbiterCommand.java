@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.court.CourtCommands.Attend;

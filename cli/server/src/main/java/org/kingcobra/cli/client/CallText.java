@@ -13,6 +13,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -20,11 +21,11 @@ import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.Proven;
-import org.kingcobra.cli.SafeText;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.SignedReading;
+import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Redeem;
@@ -103,7 +104,7 @@ final class CallText {
             return "{\"bytes\":" + bytes.size() + ",\"sha256\":\"" + Digest.of(bytes) + "\"}";
         }
         return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8())
-                ? "{\"text\":" + TextReply.quoted(bytes) + "}"
+                ? "{\"text\":" + SafeText.json(bytes) + "}"
                 : "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}";
     }
 

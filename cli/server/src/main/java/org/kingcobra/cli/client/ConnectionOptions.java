@@ -18,8 +18,8 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Option;
 

@@ -15,6 +15,7 @@ import org.kingcobra.advice.ReportingTree;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.client.Interpreter.Plan;
 import org.kingcobra.court.CourtCase;
@@ -162,6 +163,6 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
     }
 
     private static String quoted(String text) {
-        return TextReply.quoted(ByteString.copyFromUtf8(text));
+        return SafeText.json(ByteString.copyFromUtf8(text));
     }
 }

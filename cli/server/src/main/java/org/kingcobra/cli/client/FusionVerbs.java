@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.client.Interpreter.Plan;
 import org.kingcobra.cli.client.Interpreter.RefusedException;
 import org.kingcobra.fusion.Estimator;

@@ -23,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.schema.ApiSchema;
-import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.http.internal.HttpApi;
+import org.kingcobra.http.internal.HttpListener;
 import picocli.CommandLine.Option;
 
 /** Where the gateway serves HTTP, for whom, and which services. */

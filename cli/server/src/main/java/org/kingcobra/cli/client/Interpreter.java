@@ -28,10 +28,10 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService.PermitIds;
 import org.kingcobra.bft.idempotency.IdempotencyService.RevokeIds;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.cli.SafeText;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.mac.CoinId;
@@ -162,7 +162,7 @@ final class Interpreter {
             case LEAVE ->
                 "bond-returns="
                         + Answer.of(reply, RecordCodec.of(Instant.class)).orThrow();
-            case EXECUTE, READ -> TextReply.quoted(reply.result());
+            case EXECUTE, READ -> SafeText.json(reply.result());
             default -> "";
         };
     }
@@ -300,7 +300,7 @@ final class Interpreter {
                 ? request.body()
                 : request.settlement().reply();
         return Plan.answered("state=" + request.state() + " provider=" + names.name(request.provider()) + " price="
-                + request.terms().price() + " text=" + TextReply.quoted(text));
+                + request.terms().price() + " text=" + SafeText.json(text));
     }
 
     private Plan permitIds(String name) {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.stream.Stream;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.client.Judge;

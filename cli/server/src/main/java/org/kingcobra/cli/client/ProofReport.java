@@ -14,10 +14,10 @@ import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.Proven;
-import org.kingcobra.cli.SafeText;
 
 /** Explains in plain words, or as JSON, the claims that a verified file proves, and their limits. */
 final class ProofReport {

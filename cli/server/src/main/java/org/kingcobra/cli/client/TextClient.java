@@ -25,11 +25,12 @@ import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.RecordRefusal;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.client.TextReply.Kind;
 import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.http.internal.ReceiptRecorder;
 import org.kingcobra.mac.LedgerStatus;
 
 /** Executes lines of text under one key. Every method blocks, and is safe to call from any thread. */

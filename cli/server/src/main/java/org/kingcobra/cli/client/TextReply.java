@@ -1,8 +1,5 @@
 package org.kingcobra.cli.client;
 
-import com.google.protobuf.ByteString;
-import java.util.HexFormat;
-
 /** The answer to a command in text. Its rows are separated by newlines. */
 record TextReply(Kind kind, String text) {
     /** The outcome of the command, as far as the caller can know it. */
@@ -24,19 +21,6 @@ record TextReply(Kind kind, String text) {
     static TextReply parse(String text) {
         int space = text.indexOf(' ');
         return new TextReply(Kind.valueOf(text.substring(0, space)), text.substring(space + 1));
-    }
-
-    /** A JSON string in ASCII, so that untrusted text can neither end a line nor act on a terminal. */
-    static String quoted(ByteString text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        text.toStringUtf8().chars().forEach(character -> {
-            if (character < ' ' || character > '~') {
-                quoted.append("\\u").append(HexFormat.of().toHexDigits((char) character));
-            } else {
-                quoted.append(character == '"' || character == '\\' ? "\\" : "").append((char) character);
-            }
-        });
-        return quoted.append('"').toString();
     }
 
     /** Formats the reply as one line. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
@@ -25,7 +26,8 @@ import org.kingcobra.bft.schema.ApiSchema.Kind;
 import org.kingcobra.bft.schema.ApiSchema.Label;
 import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.ProtoFile;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.http.internal.JsonDecoder;
+import org.kingcobra.http.internal.JsonEncoder;
 
 /** The verbs that reach typed services. They need no class of a service, because the group describes itself. */
 final class TypedVerbs {

@@ -11,7 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 
 /** The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. */
 enum Verb {

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Option;
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.ServiceStatus;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 
 /**
  * The lines of {@code status} about services: the version in force, each replica's versions, and the replicas that

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.ExactCoins;
 
@@ -193,7 +194,7 @@ class TextClientTest {
 
     @Test
     void aStrangersTextCannotForgeAReplyLine() {
-        assertEquals("\"a\\u000aREPLY:\\\"\"", TextReply.quoted(ByteString.copyFromUtf8("a\nREPLY:\"")));
+        assertEquals("\"a\\u000aREPLY:\\\"\"", SafeText.json(ByteString.copyFromUtf8("a\nREPLY:\"")));
     }
 
     @Test

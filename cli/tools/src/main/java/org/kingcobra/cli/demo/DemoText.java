@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.demo.Chapter;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.InvariantCheck;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.equilibrium.MarketFile.NamedMarket;
 import org.kingcobra.cli.table.MoneyText;

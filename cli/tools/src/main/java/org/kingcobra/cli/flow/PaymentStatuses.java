@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.flow.PaymentColumns.Role;
 import org.kingcobra.cli.table.NumberText;

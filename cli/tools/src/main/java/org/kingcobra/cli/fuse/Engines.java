@@ -3,7 +3,7 @@ package org.kingcobra.cli.fuse;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 
 /** The ordering engines on the class path. */

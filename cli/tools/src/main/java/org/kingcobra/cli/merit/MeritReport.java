@@ -12,7 +12,7 @@ import org.kingcobra.advice.Merit.Bottleneck;
 import org.kingcobra.advice.Merit.Citation;
 import org.kingcobra.advice.Merit.Explanation;
 import org.kingcobra.advice.Merit.Score;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 
 /**
  * Prints a ranking, or one member with its cuts, as text or JSON.

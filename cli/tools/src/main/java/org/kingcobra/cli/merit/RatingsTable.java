@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.advice.Merit.Citation;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;

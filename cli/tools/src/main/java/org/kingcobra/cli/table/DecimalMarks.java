@@ -3,7 +3,7 @@ package org.kingcobra.cli.table;
 import com.google.common.base.CharMatcher;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 
 /** Collects the evidence that numbers give about their decimal mark. 1,5 and 1.234,5 show a comma; 1,234 shows nothing. */

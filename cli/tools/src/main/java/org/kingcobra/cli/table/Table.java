@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ProgressPrinter;
-import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.TimeText.DateOrder;
 

@@ -5,7 +5,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.primitives.Ints;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 
 /**

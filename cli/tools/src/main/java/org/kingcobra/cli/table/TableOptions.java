@@ -2,7 +2,7 @@ package org.kingcobra.cli.table;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.cli.SafeText;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.TimeText.DateOrder;
 import picocli.CommandLine.Option;

@@ -57,6 +57,7 @@ import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
+import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;

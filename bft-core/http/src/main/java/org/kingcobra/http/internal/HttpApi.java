@@ -1,4 +1,4 @@
-package org.kingcobra.cli.client;
+package org.kingcobra.http.internal;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
@@ -52,10 +52,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
 import org.kingcobra.bft.schema.ApiSchema.Kind;
-import org.kingcobra.cli.SafeText;
 
 /**
  * Turns HTTP requests into calls of typed services, under one key (docs/how-to/call-over-http.md). Every method may block,

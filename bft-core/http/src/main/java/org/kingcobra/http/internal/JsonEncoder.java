@@ -1,4 +1,4 @@
-package org.kingcobra.cli.client;
+package org.kingcobra.http.internal;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -39,7 +40,6 @@ import org.kingcobra.bft.schema.ApiSchema.Form;
 import org.kingcobra.bft.schema.ApiSchema.Label;
 import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.cli.SafeText;
 
 /** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/reference/cli.md describes the JSON. */
 public final class JsonEncoder {

@@ -1,4 +1,4 @@
-package org.kingcobra.cli.client;
+package org.kingcobra.http.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Query;
@@ -58,6 +60,7 @@ class HttpGatewayIT {
             IdempotencyService.mount(Identities.wellKnown("authority").id(), List.of(GATEWAY.id())));
     private final Client client = group.client(GATEWAY);
     private final List<HttpListener> listeners = new ArrayList<>();
+    private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
     private int port;
 
     /** A service with a command, a query, a refusal and an event. */
@@ -98,7 +101,7 @@ class HttpGatewayIT {
     private void serve(Optional<String> token, int connections, Predicate<ApiSchema.Entry> isServed)
             throws IOException {
         listeners.add(new HttpListener(
-                new HttpApi(client, Map.of(), isServed, token, ended -> {}),
+                new HttpApi(client, Map.of(), isServed, token, ended::complete),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.empty(),
                 new HttpListener.Limits(connections, Duration.ofMinutes(2)),
@@ -233,7 +236,7 @@ class HttpGatewayIT {
         serve();
         group.close();
         assertEquals("503 NOT_SENT", outcome(add(3)));
-        assertTrue(client.ended().isDone());
+        assertTrue(ended.isDone());
     }
 
     @Test

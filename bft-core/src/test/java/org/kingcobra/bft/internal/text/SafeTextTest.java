@@ -1,4 +1,4 @@
-package org.kingcobra.cli;
+package org.kingcobra.bft.internal.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package org.kingcobra.org.kingcobra.cli.client;
+package org.kingcobra.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.cli.client.HttpOptions;
 import picocli.CommandLine;
 
 class HttpOptionsTest {

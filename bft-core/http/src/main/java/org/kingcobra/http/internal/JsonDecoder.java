@@ -1,4 +1,4 @@
-package org.kingcobra.cli.client;
+package org.kingcobra.http.internal;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.Function;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Form;
@@ -147,7 +148,7 @@ public final class JsonDecoder {
             case FLOAT -> real(Float.toString(input.readFloat()));
             case DOUBLE -> real(Double.toString(input.readDouble()));
             case CHARACTER -> "\"" + escaped((char) input.readInt32()) + "\"";
-            case STRING, UUID, LOCAL_DATE -> TextReply.quoted(input.readBytes());
+            case STRING, UUID, LOCAL_DATE -> SafeText.json(input.readBytes());
             case BIG_DECIMAL, BIG_INTEGER -> new BigDecimal(input.readString()).toString();
             case BYTES, CLIENT_ID, DIGEST -> quoted(HexFormat.of().formatHex(input.readByteArray()));
         };
@@ -166,6 +167,6 @@ public final class JsonDecoder {
     }
 
     private static String quoted(String text) {
-        return TextReply.quoted(ByteString.copyFromUtf8(text));
+        return SafeText.json(ByteString.copyFromUtf8(text));
     }
 }

@@ -1,4 +1,7 @@
-package org.kingcobra.cli;
+package org.kingcobra.bft.internal.text;
+
+import com.google.protobuf.ByteString;
+import java.util.HexFormat;
 
 /** Makes untrusted text safe for a terminal: it shortens the text and escapes control characters. */
 public final class SafeText {
@@ -27,6 +30,19 @@ public final class SafeText {
         StringBuilder shown = new StringBuilder();
         text.codePoints().limit(LINE_CHARACTERS_MAX).forEach(character -> append(shown, character));
         return shown.append(text.length() > LINE_CHARACTERS_MAX ? "..." : "").toString();
+    }
+
+    /** A JSON string in ASCII, so that untrusted text can neither end a line nor act on a terminal. */
+    public static String json(ByteString text) {
+        StringBuilder quoted = new StringBuilder("\"");
+        text.toStringUtf8().chars().forEach(character -> {
+            if (character < ' ' || character > '~') {
+                quoted.append("\\u").append(HexFormat.of().toHexDigits((char) character));
+            } else {
+                quoted.append(character == '"' || character == '\\' ? "\\" : "").append((char) character);
+            }
+        });
+        return quoted.append('"').toString();
     }
 
     /** Whether the text can be printed unchanged: it has no control character, line break or bidirectional mark. */

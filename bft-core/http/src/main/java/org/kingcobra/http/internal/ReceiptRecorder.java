@@ -1,4 +1,4 @@
-package org.kingcobra.cli.client;
+package org.kingcobra.http.internal;
 
 import com.google.protobuf.ByteString;
 import java.util.List;

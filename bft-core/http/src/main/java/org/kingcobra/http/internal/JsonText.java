@@ -1,4 +1,4 @@
-package org.kingcobra.cli.client;
+package org.kingcobra.http.internal;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
