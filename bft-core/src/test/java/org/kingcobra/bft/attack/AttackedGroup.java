@@ -36,7 +36,7 @@ final class AttackedGroup implements AutoCloseable {
     static final int REPLICAS = 4;
     /** The honest client's number at the proxy. */
     static final int CLIENT = REPLICAS;
-    /** Only a failing test waits so long. */
+    /** Only a failing test waits this long. */
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     static final ReplicaOptions.ConnectionLimits LIMITS = new ReplicaOptions.ConnectionLimits(4_000, 16, 16, 64);
@@ -93,7 +93,7 @@ final class AttackedGroup implements AutoCloseable {
         return config.keyFolder().resolve("data-" + replicaId);
     }
 
-    /** Even seats run format 1 and odd ones format 2. */
+    /** Even replica ids run format 1 and odd ones format 2. */
     void start(int replicaId) {
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withData(data(replicaId))
@@ -110,7 +110,9 @@ final class AttackedGroup implements AutoCloseable {
         running.remove(replicaId);
     }
 
-    /** The honest client appends a line. It must get the next place, so nothing else was executed and nothing twice. */
+    /**
+     * The honest client appends a line. It must get the next position, so nothing else was executed and nothing twice.
+     */
     void work() {
         work("line " + acknowledged.size());
     }

@@ -328,7 +328,7 @@ class SocketAttacksIT {
     }
 
     @Test
-    void junkForTheHostIsRefusedByAllAlike() {
+    void junkForTheExecutorIsRefusedByAllAlike() {
         for (ByteString junk : List.of(
                 ByteString.EMPTY,
                 ByteString.copyFromUtf8("junk"),

@@ -37,7 +37,7 @@ final class Backoff<C> {
 
     private int window;
 
-    /** Since the window last changed. */
+    /** The number of answers since the window last changed. */
     private int answers;
 
     /** Envelopes below this number left before the window last shrank. They do not shrink it again. */

@@ -36,14 +36,14 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * One client of a group: gathers operations into signed envelopes, repeats what is unanswered, believes f+1 equal answers,
- * and finds replicas that answer wrongly. The shell performs the {@link #takeEffects() effects} after each call. Equal calls give
- * equal effects. One thread at a time.
+ * One client of a group: gathers operations into signed envelopes, resends unanswered ones, accepts f+1 equal answers,
+ * and finds replicas that answer wrongly. The shell performs the {@link #takeEffects() effects} after each call. Equal
+ * calls give equal effects. One thread at a time.
  *
- * @param <C> who waits for an operation; never looked at
+ * @param <C> the caller that waits for an operation; opaque to this class
  */
 public final class ClientCore<C> {
-    /** An envelope is repeated after twice as long each time, up to so many times the first interval. */
+    /** The retry interval doubles with each retry, up to this multiple of the first interval. */
     private static final int RETRY_GROWTH_MAX = 8;
 
     /** A key is accused again only after this time. The group may have refused the proof, or lifted the conviction. */
@@ -59,14 +59,14 @@ public final class ClientCore<C> {
     static final long AUDIT_MICROS = 4_000_000;
 
     /**
-     * How operations are gathered, and how long an answer may take.
+     * The settings for batching operations into envelopes, and for timeouts.
      *
-     * @param envelopesInFlight further operations wait, and gather, while so many envelopes are unanswered
-     * @param envelopeOperations an envelope with so many operations is full
-     * @param envelopeBytes an envelope with so many bytes of payload is full
-     * @param retryMicros how long until an unanswered envelope is repeated for the first time
-     * @param timeoutMicros how long until the outcome of an unanswered operation is open
-     * @param readMicros how long until an unordered read is repeated; 0 orders every read
+     * @param envelopesInFlight further operations wait, and gather, while this many envelopes are unanswered
+     * @param envelopeOperations an envelope with this many operations is full
+     * @param envelopeBytes an envelope with this many bytes of payload is full
+     * @param retryMicros the time until an unanswered envelope is first resent
+     * @param timeoutMicros the time until the outcome of an unanswered operation counts as indeterminate
+     * @param readMicros the time until an unordered read is repeated; 0 orders every read
      * @param routes whether small envelopes go to the leader alone (rule 23). Otherwise all go to every replica
      * @param verifiesAll whether an answer counts only after its signature is checked
      */
@@ -80,14 +80,17 @@ public final class ClientCore<C> {
             boolean routes,
             boolean verifiesAll) {}
 
-    /** What the client needs from outside. */
+    /** The services that the shell provides to the client. */
     public interface ClientIo<C> {
         Genesis genesis();
 
         /** The newest configuration that the client has verified. */
         Configuration configuration();
 
-        /** The number with which a client can go on that has nothing in flight, also one that the group has forgotten. */
+        /**
+         * An operation number at which a client with nothing in flight can continue, even if the group has forgotten
+         * it.
+         */
         long freshOperation();
 
         /** Checks a reply against the replicas' keys. */
@@ -99,15 +102,15 @@ public final class ClientCore<C> {
         /** A number from 0 to {@code bound - 1} that no replica can predict. */
         int draw(int bound);
 
-        /** What may be kept of envelopes that were answered or given up, in bytes. */
+        /** The memory limit for envelopes that were answered or have timed out, in bytes. */
         long pastBytesMax();
 
         /**
-         * Who waits from now on for an operation whose caller has been told that its outcome is open.
+         * A new caller for an operation whose original caller has learned that the outcome is indeterminate.
          *
-         * @param isOnItsWay whether an answer is still expected, since only the caller has given up
+         * @param isInFlight whether an answer is still expected, because only the caller has given up
          */
-        C successor(C caller, boolean isOnItsWay);
+        C successor(C caller, boolean isInFlight);
 
         /** A caller for an accusation, whose outcome nobody awaits. */
         C accuser();
@@ -129,12 +132,12 @@ public final class ClientCore<C> {
     /** When each key was last accused of each kind of fault. So proof that the group refuses blocks no other kind. */
     private final Table<ClientId, ReplicaFault.Kind, Long> accusedMicros = TreeBasedTable.create();
 
-    /** The key whose signature has last come on each replica's link. */
+    /** The key of the last valid signature on each replica's link. */
     private final Map<Integer, ClientId> linkKeys = new TreeMap<>();
 
     private long nextAuditMicros = Long.MIN_VALUE;
     private boolean hasEnded;
-    /** Whether the group has forgotten this client: it goes on with a fresh number once nothing is in flight. */
+    /** Whether the group has forgotten this client: it continues with a fresh number once nothing is in flight. */
     private boolean forgotten;
 
     /** Positive if one of the last envelopes was full: how many partial ones may follow until that is forgotten. */
@@ -166,7 +169,7 @@ public final class ClientCore<C> {
         return self;
     }
 
-    /** What is to be done since this was last asked. */
+    /** Returns and clears the effects since the last call. */
     public List<ClientEffect<C>> takeEffects() {
         List<ClientEffect<C>> taken = effects.isEmpty() ? List.of() : List.copyOf(effects);
         effects.clear();
@@ -212,7 +215,7 @@ public final class ClientCore<C> {
         return queue.isFull();
     }
 
-    /** Takes back an operation that has not left, or an unordered read; false otherwise. */
+    /** Withdraws an unsent operation or an unordered read. Returns false if the caller has neither. */
     public boolean withdraw(C caller) {
         return queue.remove(caller) || reads.remove(caller);
     }
@@ -222,10 +225,10 @@ public final class ClientCore<C> {
         return queue.nextNumber();
     }
 
-    /** Leaves out so many numbers, which somebody else uses under the same identity; gives the first of them. */
+    /** Skips operation numbers that another sender uses under the same identity, and returns the first of them. */
     public long leaveOut(int numbers) {
         long first = nextNumberToSend();
-        queue.goOnFrom(first + numbers);
+        queue.skipTo(first + numbers);
         return first;
     }
 
@@ -252,7 +255,7 @@ public final class ClientCore<C> {
                         .isPresent();
     }
 
-    /** The lowest operation that is unanswered, and since when it is. */
+    /** The lowest unanswered operation, and the time at which it was sent. */
     public Optional<Oldest> oldest() {
         return sent.oldest().map(envelope -> new Oldest(envelope.firstOperation(), envelope.sentMicros()));
     }
@@ -266,7 +269,7 @@ public final class ClientCore<C> {
                 || sent.answered(firstOperation).isPresent();
     }
 
-    /** Sends envelopes as long as there are operations, room in flight, and room in the client's window. */
+    /** Sends envelopes while operations are queued and both the in-flight limit and the client's window allow it. */
     public void flush(long nowMicros) {
         follow();
         while (canSend()) {
@@ -282,7 +285,10 @@ public final class ClientCore<C> {
         }
     }
 
-    /** On a new configuration: repeat what is in flight, which new replicas lack. Returns whether there is one. */
+    /**
+     * On a new configuration: resend the envelopes in flight, because new replicas lack them. Returns whether there is
+     * one.
+     */
     private boolean follow() {
         Configuration newest = io.configuration();
         boolean isNew = newest.number() != configuration.number();
@@ -296,13 +302,16 @@ public final class ClientCore<C> {
         return isNew;
     }
 
-    /** Leaves numbers out where nothing is in flight: the group forgets clients that are silent, and their numbers expire. */
+    /**
+     * Skips to a fresh number if nothing is in flight, because the group forgets silent clients and their numbers
+     * expire.
+     */
     private long nextNumberToSend() {
         if (forgotten) {
             sent.forgetOverdue();
             forgotten = false;
         }
-        return sent.isEmpty() ? queue.goOnFrom(io.freshOperation()) : queue.nextNumber();
+        return sent.isEmpty() ? queue.skipTo(io.freshOperation()) : queue.nextNumber();
     }
 
     private void send(long first, List<Asked<C>> asked, long sentMicros, long nowMicros) {
@@ -419,8 +428,8 @@ public final class ClientCore<C> {
     /** A replica may send anything. Only answers to this client's own envelopes count. */
     public void receive(int replica, SignedReply reply, long nowMicros) {
         Optional<EnvelopeAnswer> answer = sent.parse(reply.getLeaf())
-                .filter(told ->
-                        told.isTo(self) && told.firstOperation() >= 1 && SignedReplies.isOfAPossibleBatch(reply));
+                .filter(claimed ->
+                        claimed.isTo(self) && claimed.firstOperation() >= 1 && SignedReplies.isOfAPossibleBatch(reply));
         if (answer.isEmpty()) {
             effects.add(new ClientEffect.Unasked<>(replica, reply));
             return;
@@ -450,10 +459,10 @@ public final class ClientCore<C> {
         sent.answered(first)
                 .ifPresent(done -> done.collector()
                         .unrefuted()
-                        .forEach(told -> addAccusation(
-                                told.replica(),
+                        .forEach(claimed -> addAccusation(
+                                claimed.replica(),
                                 ReplicaFault.Kind.LEFT_OUT_A_BATCH,
-                                told.reply().toByteString(),
+                                claimed.reply().toByteString(),
                                 nowMicros)));
         outcome.ifPresent(effects::add);
         ReceiptCollector<C> receipt = receipts.get(first);
@@ -584,7 +593,7 @@ public final class ClientCore<C> {
         if (replies.isEmpty()) {
             return new ClientEffect.Undecided<>(operation(first), callers);
         }
-        if (replies.size() < asked.size()) { // the others found no room in the answer
+        if (replies.size() < asked.size()) { // The other results did not fit into the answer.
             send(first + replies.size(), asked.subList(replies.size(), asked.size()), envelope.sentMicros(), nowMicros);
         }
         return new ClientEffect.Answered<>(
@@ -595,7 +604,7 @@ public final class ClientCore<C> {
         return new OperationId(self, number);
     }
 
-    /** When it wants a {@link #tick}. */
+    /** The time of the next {@link #tick}. */
     public long nextWakeMicros() {
         return Math.min(nextShortWakeMicros(), sent.nextWakeMicros(settings.timeoutMicros()));
     }
@@ -605,7 +614,7 @@ public final class ClientCore<C> {
         return Longs.min(backoff.nextWakeMicros(), reads.nextWakeMicros(), nextWaitEndMicros());
     }
 
-    /** Repeats what is unanswered, and gives up what has waited too long. */
+    /** Resends unanswered envelopes, and times out those that have waited too long. */
     public void tick(long nowMicros) {
         sent.forEachInFlight(envelope -> {
             if (sent.takeTimeout(envelope, nowMicros, settings.timeoutMicros())) {
@@ -624,7 +633,7 @@ public final class ClientCore<C> {
         flush(nowMicros);
     }
 
-    /** The reply to an operation whose outcome was open and that was answered since. */
+    /** The reply to an operation that was answered after its outcome had become indeterminate. */
     public Optional<Reply> lateReply(OperationId operation) {
         checkArgument(
                 operation.sender().equals(self),
@@ -635,15 +644,15 @@ public final class ClientCore<C> {
     }
 
     /**
-     * Asks again for an operation whose outcome is open, under its own number; gives who waits for it.
+     * Resends an operation whose outcome is indeterminate, under its own number, and returns its caller.
      *
-     * @throws IllegalArgumentException if it is none of the last ones
+     * @throws IllegalArgumentException if the client no longer keeps the operation
      */
     public C retry(OperationId operation, long nowMicros) {
         OutgoingEnvelope<C> envelope = sent.awaiting(operation.number())
                 .orElseThrow(() -> new IllegalArgumentException(
                         "expected one of the last operations whose outcome is indeterminate"));
-        if (envelope.isOverdue()) { // else its caller was interrupted, or another retry has sent it again
+        if (envelope.isOverdue()) { // Otherwise its caller was interrupted, or another retry has resent it.
             envelope.sendingAt(nowMicros, settings.retryMicros());
             sent.put(envelope);
             effects.add(new ClientEffect.Repeat<>(envelope.bytes()));
@@ -651,12 +660,15 @@ public final class ClientCore<C> {
         return envelope.caller(operation.number());
     }
 
-    /** The caller of an operation in flight waits no longer; gives the operation, unless it was answered or given up. */
+    /**
+     * Detaches a caller from its operation in flight. Returns the operation's id, unless it was answered or has timed
+     * out.
+     */
     public Optional<OperationId> abandon(C caller) {
         return sent.abandon(caller, left -> io.successor(left, true)).map(this::operation);
     }
 
-    /** The end: who waits for anything. Nothing leaves any more if nothing is added. */
+    /** Ends the client, and returns all waiting callers. It sends nothing more unless operations are added. */
     public List<C> takeCallers() {
         hasEnded = true;
         List<C> callers = new ArrayList<>(sent.takeAll());

@@ -11,9 +11,9 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**
- * What a {@link ClientCore} wants done, in this order.
+ * An action that a {@link ClientCore} asks of its shell. The shell performs the actions in order.
  *
- * @param <C> who waits for an operation
+ * @param <C> the caller that waits for an operation
  */
 public sealed interface ClientEffect<C> {
     /** A new envelope goes to the leader, or to every replica if no leader is given. */
@@ -41,11 +41,11 @@ public sealed interface ClientEffect<C> {
     record ReadDone<C>(C caller, Reply reply) implements ClientEffect<C> {}
 
     /**
-     * f+1 replicas have given the same results of operations.
+     * f+1 replicas have sent the same results for some operations.
      *
-     * @param first the first of them; the others have the numbers that follow
-     * @param callers who waits for them, one for each reply
-     * @param leaf their answer
+     * @param first the first operation; the others have the following numbers
+     * @param callers one for each reply
+     * @param leaf the encoded answer
      */
     record Answered<C>(OperationId first, List<C> callers, List<Reply> replies, ByteString leaf)
             implements ClientEffect<C> {
@@ -58,14 +58,14 @@ public sealed interface ClientEffect<C> {
     /** A quorum has signed the answer to an operation that wants a receipt. The parts are those of its file. */
     record Attested<C>(C caller, Reply reply, long sequence, List<ByteString> parts) implements ClientEffect<C> {}
 
-    /** All replicas have answered, and no f+1 of them alike: more are faulty than the group tolerates. */
+    /** All replicas have answered, and no f+1 of them agree. So more are faulty than the group tolerates. */
     record Undecided<C>(OperationId first, List<C> callers) implements ClientEffect<C> {
         public Undecided {
             callers = ImmutableList.copyOf(callers);
         }
     }
 
-    /** No answer came in time: nobody knows whether the operations have taken, or will take, effect. */
+    /** No answer came in time, so it is unknown whether the operations have taken or will take effect. */
     record Overdue<C>(OperationId first, List<C> callers, boolean wasOverloaded) implements ClientEffect<C> {
         public Overdue {
             callers = ImmutableList.copyOf(callers);
@@ -75,6 +75,9 @@ public sealed interface ClientEffect<C> {
     /** Signed answers show that a replica is faulty. */
     record Blame<C>(ReplicaFault fault) implements ClientEffect<C> {}
 
-    /** An answer that this client has not asked for, or that is none. If the replica has signed it, the replica is faulty. */
+    /**
+     * A reply that is malformed, or that this client has not asked for. If the replica has signed it, the replica is
+     * faulty.
+     */
     record Unasked<C>(int replica, SignedReply reply) implements ClientEffect<C> {}
 }

@@ -15,13 +15,14 @@ import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.ClientInstance;
 
 /**
- * What a replica says that an envelope came to.
+ * One replica's answer to an envelope.
  *
- * @param client in the bytes as told: perhaps none of this group
- * @param replies of its first operations; from the first that is to be asked again on, none is here
- * @param told how many operations it speaks of
+ * @param client the key as the replica has sent it, which may be no valid key
+ * @param replies the results of the first operations, up to the first one that must be resent
+ * @param resultCount the number of operations that the answer covers
  */
-public record EnvelopeAnswer(ByteString client, long instance, long firstOperation, List<Reply> replies, int told) {
+public record EnvelopeAnswer(
+        ByteString client, long instance, long firstOperation, List<Reply> replies, int resultCount) {
     public EnvelopeAnswer {
         replies = ImmutableList.copyOf(replies);
     }
@@ -40,11 +41,11 @@ public record EnvelopeAnswer(ByteString client, long instance, long firstOperati
             CodedInputStream leaf =
                     Wire.bounded(Leaf.getDefaultInstance(), bytes).newCodedInput();
             leaf.enableAliasing(isView);
-            Leaf told = Leaf.parseFrom(leaf);
+            Leaf parsed = Leaf.parseFrom(leaf);
             leaf.checkLastTagWas(0);
-            return told.hasReply() ? Optional.of(of(told.getReply())) : Optional.empty();
+            return parsed.hasReply() ? Optional.of(of(parsed.getReply())) : Optional.empty();
         } catch (IOException e) {
-            return Optional.empty(); // not an answer at all: the replica is outvoted by those that answer
+            return Optional.empty(); // It is no answer, so the other replicas outvote this one.
         }
     }
 
@@ -86,26 +87,26 @@ public record EnvelopeAnswer(ByteString client, long instance, long firstOperati
     }
 
     /**
-     * Whether no correct replica gives this answer to an envelope to which a correct one has given the other, in whichever batches:
-     * an operation is executed once, so its result is one. Whether it found room, has expired by now or is forgotten is
-     * not.
+     * Whether a correct replica cannot give this answer if another correct one has given {@code other}, in any batch.
+     * An operation executes once, so it has one result. But answers may differ in whether a result fitted, has expired
+     * or was forgotten.
      */
     public boolean contradicts(EnvelopeAnswer other) {
-        boolean contradicts = told != other.told;
+        boolean contradicts = resultCount != other.resultCount;
         for (int i = 0; i < Math.min(replies.size(), other.replies.size()); i++) {
             Reply own = replies.get(i);
             Reply others = other.replies.get(i);
-            contradicts |= !own.equals(others) && isForGood(own) && isForGood(others);
+            contradicts |= !own.equals(others) && isFinal(own) && isFinal(others);
         }
         return contradicts;
     }
 
-    private static boolean isForGood(Reply reply) {
+    private static boolean isFinal(Reply reply) {
         return !reply.is(CoreStatus.EXPIRED) && !reply.is(CoreStatus.RESULT_FORGOTTEN);
     }
 
-    /** Whether it says nothing but that all must be asked again. */
+    /** Whether the answer only says that all operations must be resent. */
     public boolean settlesNothing() {
-        return replies.isEmpty() && told > 0;
+        return replies.isEmpty() && resultCount > 0;
     }
 }

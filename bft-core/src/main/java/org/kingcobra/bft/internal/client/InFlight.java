@@ -24,15 +24,16 @@ import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Limits;
 
-/** A client's envelopes that left: awaited, given up but still good for a retry, or answered. */
+/** A client's sent envelopes: those in flight, those that have timed out but can be retried, and answered ones. */
 final class InFlight<C> {
     /**
-     * An envelope that needs no further answer, kept until every replica that was asked has answered, since a late answer may prove a replica faulty.
+     * An envelope that needs no further answer. It is kept until every replica that was asked has answered, because a
+     * late answer may prove a replica faulty.
      *
-     * @param replies none where replicas do not agree
-     * @param mayBeAskedFor whether somebody who was told nothing may ask again
+     * @param replies empty if the replicas disagree
+     * @param mayBeAskedFor whether a caller got no result and may retry
      * @param awaitsAll whether all replicas were asked
-     * @param bytes what it takes once every replica has answered: the leaf of each, and what was read from one
+     * @param bytes its memory once every replica has answered: each replica's leaf, and one parsed copy
      */
     record Answered(
             ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor, boolean awaitsAll, long bytes) {
@@ -48,7 +49,10 @@ final class InFlight<C> {
         }
     }
 
-    /** Late answers are awaited for so many of the newest envelopes. A replica that is down would fill the heap's share. */
+    /**
+     * Late answers are awaited for this many of the newest envelopes. Otherwise a replica that is down would fill the
+     * heap's share.
+     */
     static final int LATE_ENVELOPES_MAX = 1_024;
 
     private final TreeMap<Long, OutgoingEnvelope<C>> awaited = new TreeMap<>();
@@ -61,7 +65,7 @@ final class InFlight<C> {
     private final ArrayDeque<Long> recent = new ArrayDeque<>();
 
     private long answeredBytes;
-    /** How many of the awaited envelopes are not given up. */
+    /** The number of awaited envelopes that have not timed out. */
     private int inFlight;
 
     /** Gives up an envelope in flight if it has waited too long. */
@@ -71,7 +75,7 @@ final class InFlight<C> {
         return isOverdue;
     }
 
-    /** A new envelope is in flight, or one that was given up is in flight again. */
+    /** Adds a new envelope, or one that is retried after a timeout. */
     void put(OutgoingEnvelope<C> envelope) {
         inFlight++;
         awaited.put(envelope.firstOperation(), envelope);
@@ -99,19 +103,19 @@ final class InFlight<C> {
         return awaited.isEmpty();
     }
 
-    /** Forgets what was given up: the group has forgotten it too. */
+    /** Forgets the envelopes that have timed out, because the group has forgotten them too. */
     void forgetOverdue() {
         awaited.values().removeIf(OutgoingEnvelope::isOverdue);
     }
 
-    /** The lowest one that is not given up. */
+    /** The lowest envelope that has not timed out. */
     Optional<OutgoingEnvelope<C>> oldest() {
         return awaited.values().stream()
                 .filter(envelope -> !envelope.isOverdue())
                 .findFirst();
     }
 
-    /** When one is to be repeated or given up. */
+    /** The time of the next retry or timeout. */
     long nextWakeMicros(long timeoutMicros) {
         long next = Long.MAX_VALUE;
         for (OutgoingEnvelope<C> envelope : awaited.values()) {
@@ -127,8 +131,8 @@ final class InFlight<C> {
     }
 
     /**
-     * The lowest operation that the client still awaits, if the one that it sends now has the given number. What was given up makes way for
-     * what is new: below the floor it can no longer take effect.
+     * The lowest operation that the client still awaits when it sends the given number. Timed-out envelopes make way
+     * for new ones. Once they are below the floor, they can no longer take effect.
      */
     long floor(long sending) {
         while (!awaited.isEmpty()
@@ -147,7 +151,7 @@ final class InFlight<C> {
         return Optional.ofNullable(answered.get(firstOperation));
     }
 
-    /** The envelope on its way that holds the operation. */
+    /** The awaited envelope that holds the operation. */
     Optional<OutgoingEnvelope<C>> awaiting(long operation) {
         return Optional.ofNullable(awaited.floorEntry(operation))
                 .map(Map.Entry::getValue)
@@ -162,7 +166,7 @@ final class InFlight<C> {
                 .map(entry -> entry.getValue().replies().get((int) (operation - entry.getKey())));
     }
 
-    /** The number of an operation for which its caller waits no longer, if it is on its way. */
+    /** Detaches a caller, and returns the number of its operation if that is in flight. */
     Optional<Long> abandon(C caller, UnaryOperator<C> successor) {
         return awaited.values().stream()
                 .flatMapToLong(envelope -> envelope.abandon(caller, successor).stream())
@@ -204,7 +208,7 @@ final class InFlight<C> {
         });
     }
 
-    /** What the answers to an envelope prove, or make likely, and did not before. */
+    /** The faults that the answers to an envelope newly prove or suggest. */
     List<ReplicaFault> faults(OperationId firstOperation) {
         Answered answer = answered.get(firstOperation.number());
         if (answer == null || answer.replies().isEmpty()) {
@@ -226,7 +230,7 @@ final class InFlight<C> {
         return late == null ? EnvelopeAnswer.parse(leaf) : late.collector().parse(leaf);
     }
 
-    /** Forgets an envelope of which nothing more can be learned. */
+    /** Forgets an envelope once no further answer or retry is expected. */
     void forgetIfSettled(long firstOperation) {
         forgetIf(
                 firstOperation,
@@ -241,8 +245,8 @@ final class InFlight<C> {
     }
 
     /**
-     * Forgets the oldest envelopes that were answered, and the oldest that were given up, beyond so many bytes of each.
-     * The last one of each is kept whatever it takes.
+     * Forgets the oldest answered envelopes and the oldest timed-out ones, until each kind fits into the limit. The
+     * newest of each kind is always kept.
      */
     void forgetBeyond(long bytesMax) {
         while (answeredBytes > bytesMax && answered.size() > 1) {
@@ -275,9 +279,9 @@ final class InFlight<C> {
         return all;
     }
 
-    /** Operations on their way in one signed envelope, who waits for them, and what was answered so far. */
+    /** A signed envelope in flight, with its operations, their callers and the answers so far. */
     static final class OutgoingEnvelope<C> {
-        /** What an operation takes in memory beside its payload, rounded up. */
+        /** The memory of an operation beside its payload, rounded up. */
         private static final long OPERATION_OVERHEAD_BYTES = 256;
 
         private final ByteString bytes;
@@ -353,28 +357,28 @@ final class InFlight<C> {
             return nextRetryMicros;
         }
 
-        /** Whether its outcome was given up as open. */
+        /** Whether it has timed out, so that its outcome is indeterminate. */
         boolean isOverdue() {
             return overdue;
         }
 
-        /** Whether somebody was told that an outcome is open, and may ask again. */
+        /** Whether a caller has learned that an outcome is indeterminate, and may retry. */
         boolean isAbandoned() {
             return abandoned;
         }
 
-        /** What it takes in memory: the operations, and once more as they are signed. */
+        /** Its memory. The operations count twice, because the signed bytes hold a copy. */
         long memoryBytes() {
             return 2L * bytes.size() + OPERATION_OVERHEAD_BYTES * operations.size();
         }
 
-        /** Gives it up if it has waited so long. */
+        /** Marks it as overdue if the timeout has passed, and returns whether it is overdue. */
         boolean takeTimeout(long nowMicros, long timeoutMicros) {
             overdue |= nowMicros - sentMicros >= timeoutMicros;
             return overdue;
         }
 
-        /** Whether it is to be sent again now; each time, the next one is twice as far away, up to a limit. */
+        /** Whether it must be resent now. The interval doubles each time, up to a limit. */
         boolean takeRetry(long nowMicros, long retryMaxMicros) {
             if (nowMicros < nextRetryMicros) {
                 return false;
@@ -388,16 +392,16 @@ final class InFlight<C> {
             return Collections.unmodifiableList(operations);
         }
 
-        /** Whether the answer speaks of as many operations. */
+        /** Whether the answer covers exactly this envelope's number of operations. */
         boolean isAnsweredBy(EnvelopeAnswer answer) {
-            return answer.told() == operations.size();
+            return answer.resultCount() == operations.size();
         }
 
         boolean contains(long operation) {
             return operation >= firstOperation() && operation < firstOperation + operations.size();
         }
 
-        /** Who has waited so far; who asks again from now on waits for something new. */
+        /** Returns the waiting callers, and replaces them with successors on which a retry can wait. */
         List<C> giveUp(UnaryOperator<C> successor) {
             List<C> waited = operations.stream().map(Asked::caller).toList();
             abandoned = true;
@@ -405,7 +409,7 @@ final class InFlight<C> {
             return waited;
         }
 
-        /** A caller waits no longer; the number of its operation, if that is here. */
+        /** Detaches a caller, and returns the number of its operation if this envelope holds it. */
         OptionalLong abandon(C caller, UnaryOperator<C> successor) {
             for (int i = 0; i < operations.size(); i++) {
                 if (operations.get(i).caller().equals(caller)) {
@@ -417,7 +421,7 @@ final class InFlight<C> {
             return OptionalLong.empty();
         }
 
-        /** Who waits for the operation. */
+        /** The caller that waits for the operation. */
         C caller(long operation) {
             return operations.get((int) (operation - firstOperation())).caller();
         }

@@ -16,10 +16,10 @@ public sealed interface Notice {
     /** The answer to the client's unordered read with this number. */
     record ReadReply(long number, ReadResponse answer) implements Notice {}
 
-    /** The replica takes another one for the leader than the client does, or has just lost the lead. */
+    /** The replica follows another leader than the client assumes, or has just lost the lead. */
     record Leader(LeaderHint hint) implements Notice {}
 
-    /** The replica has no room for an envelope now. */
+    /** The replica has no capacity for an envelope now. */
     record Busy(ClientInstance client, long firstOperation, String reason) implements Notice {
         /** The notice for the client that the envelope names; empty if it names none. Checks no signature. */
         public static Optional<Busy> of(ByteString envelope, String reason) {

@@ -10,9 +10,9 @@ import org.kingcobra.bft.model.Limits;
 /** Operations that wait to be gathered into an envelope. */
 final class OperationQueue<C> {
     /**
-     * An operation and who waits for its reply.
+     * An operation and the caller that waits for its reply.
      *
-     * @param wantsReceipt then it travels alone, because a receipt shows the whole envelope
+     * @param wantsReceipt if so, it is sent alone, because a receipt shows the whole envelope
      */
     record Asked<C>(RequestedOperation operation, C caller, boolean wantsReceipt) {
         Asked(RequestedOperation operation, C caller) {
@@ -35,7 +35,7 @@ final class OperationQueue<C> {
         waitingBytes += bytes(operation);
     }
 
-    /** Takes one out that nobody waits for any more; false if it has left. */
+    /** Removes a caller's operation. Returns false if it has been sent already. */
     boolean remove(C caller) {
         Iterator<Asked<C>> operations = waiting.iterator();
         while (operations.hasNext()) {
@@ -49,13 +49,13 @@ final class OperationQueue<C> {
         return false;
     }
 
-    /** The number that the next operation to leave will travel under. */
+    /** The number of the next operation that is sent. */
     long nextNumber() {
         return nextNumber;
     }
 
-    /** Goes on with a number if that is higher than the next one, which it returns. */
-    long goOnFrom(long number) {
+    /** Raises the next number to at least the given one, and returns it. */
+    long skipTo(long number) {
         nextNumber = Math.max(nextNumber, number);
         return nextNumber;
     }

@@ -16,8 +16,8 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Gathers the answers to an envelope of one operation, until a quorum has signed the same entry of the same batch.
- * A correct replica executes the operation once and so has one such answer. One answer a seat is kept. Pure.
+ * Gathers the answers to an envelope of one operation, until a quorum has signed the same entry of the same batch. A
+ * correct replica executes the operation once and so has one such answer. One answer of each replica is kept.
  */
 final class ReceiptCollector<C> {
     private record Signed(int replicaId, BatchEntry entry, Attestation batch, CoseReceipt receipt) {}
@@ -52,12 +52,12 @@ final class ReceiptCollector<C> {
         if (signed.isEmpty()) {
             return Optional.empty();
         }
-        Signed news = signed.get();
-        byReplica.put(replicaId, news);
+        Signed added = signed.get();
+        byReplica.put(replicaId, added);
         List<CoseReceipt> agreeing = byReplica.values().stream()
                 .filter(other ->
                         keys.votes(other.replicaId) && keys.replicaIdOf(other.receipt.signer()) == other.replicaId)
-                .filter(other -> other.entry.equals(news.entry) && other.batch.equals(news.batch))
+                .filter(other -> other.entry.equals(added.entry) && other.batch.equals(added.batch))
                 .map(Signed::receipt)
                 .toList();
         signers = Math.max(signers, agreeing.size());
@@ -66,7 +66,7 @@ final class ReceiptCollector<C> {
         }
         Reply result = answer.replies().get(0);
         return Optional.of(new ClientEffect.Attested<>(
-                caller, result, news.entry.sequence(), CoseReceipt.fileParts(envelope, news.entry, agreeing)));
+                caller, result, added.entry.sequence(), CoseReceipt.fileParts(envelope, added.entry, agreeing)));
     }
 
     private Optional<Signed> read(int replicaId, SignedReply reply, Configuration keys) {

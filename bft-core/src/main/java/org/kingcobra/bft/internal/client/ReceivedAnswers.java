@@ -22,11 +22,11 @@ import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Decoded;
 
-/** What each replica told in answer to one question, in the order in which it told it. Signatures are checked when asked for. */
+/** Each replica's answers to one request, in order of arrival. Signatures are checked on demand. */
 public final class ReceivedAnswers {
     /**
-     * Different answers that are kept of one replica: a correct one gives one a time that its envelope is ordered, and the last one for
-     * good.
+     * The most distinct answers kept of one replica. A correct one answers each time the envelope is ordered, and its
+     * last answer is final.
      */
     public static final int ANSWERS_PER_REPLICA_MAX = 8;
 
@@ -39,13 +39,14 @@ public final class ReceivedAnswers {
     }
 
     /**
-     * The answer, if the replica has not told it before. The same under another signature is another answer: one of them may be damaged,
-     * or be signed badly to hide the other. A replica that sends too many loses its oldest.
+     * Adds and returns the answer, unless it is a duplicate. The same leaf under another signature is no duplicate: one
+     * of the two may be damaged, or be signed badly to hide the other. A replica that sends too many answers loses its
+     * oldest.
      */
     Optional<ReplicaAnswer> add(int replica, SignedReply reply) {
         List<ReplicaAnswer> own = byReplica.computeIfAbsent(replica, unused -> new ArrayList<>());
         Optional<ReplicaAnswer> answer = read(replica, reply)
-                .filter(news -> !holds(own, told -> told.reply().equals(news.reply())));
+                .filter(added -> !holds(own, claimed -> claimed.reply().equals(added.reply())));
         if (answer.isPresent() && own.size() == ANSWERS_PER_REPLICA_MAX) {
             own.remove(0);
         }
@@ -55,18 +56,18 @@ public final class ReceivedAnswers {
 
     private static Optional<ReplicaAnswer> read(int replica, SignedReply reply) {
         try {
-            Attestation told =
+            Attestation claimed =
                     Attestation.parseFrom(Wire.bounded(Attestation.getDefaultInstance(), reply.getAttestation()));
-            Position position =
-                    new Position(told.getSequence(), told.getChainHead(), told.getRoot(), told.getHistory());
+            Position position = new Position(
+                    claimed.getSequence(), claimed.getChainHead(), claimed.getRoot(), claimed.getHistory());
             return Optional.of(new ReplicaAnswer(replica, reply, position, false));
         } catch (InvalidProtocolBufferException e) {
-            return Optional.empty(); // not an answer at all
+            return Optional.empty(); // It is no answer.
         }
     }
 
-    void forget(Predicate<Integer> seats) {
-        byReplica.keySet().removeIf(seats);
+    void forget(Predicate<Integer> replicaIds) {
+        byReplica.keySet().removeIf(replicaIds);
     }
 
     Stream<ReplicaAnswer> stream() {
@@ -83,12 +84,12 @@ public final class ReceivedAnswers {
         return bytes;
     }
 
-    /** The replicas that told such an answer. */
+    /** The replicas that sent a matching answer. */
     Set<Integer> senders(Predicate<ReplicaAnswer> which) {
         return stream().filter(which).map(ReplicaAnswer::replica).collect(Collectors.toSet());
     }
 
-    /** How many replicas told such an answer. */
+    /** The number of replicas that sent a matching answer. */
     int countSenders(Predicate<ReplicaAnswer> which) {
         int count = 0;
         for (List<ReplicaAnswer> own : byReplica.values()) {
@@ -146,7 +147,9 @@ public final class ReceivedAnswers {
         return Collections.unmodifiableSet(byReplica.keySet());
     }
 
-    /** Checks the signatures that were not checked before; what is not signed by its replica was never said. */
+    /**
+     * Checks the unchecked signatures of the matching answers, and drops each answer that its replica has not signed.
+     */
     void verify(Predicate<ReplicaAnswer> which) {
         for (List<ReplicaAnswer> own : byReplica.values()) {
             own.replaceAll(answer -> answer.verified() || !which.test(answer) || !isSigned(answer)

@@ -182,7 +182,7 @@ final class ReplicaChoice {
         }
     }
 
-    /** The leader has had an envelope answered in time, or is a new one. */
+    /** The leader has served an envelope in time, or the leader is new. */
     void onServed() {
         envelopesPerTry = 1;
         envelopesUntilTry = 0;

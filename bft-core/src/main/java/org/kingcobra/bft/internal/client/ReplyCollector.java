@@ -25,8 +25,9 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * Gathers replicas' signed answers to one question until f+1 of them agree, and finds those that contradict. Equal
- * answers are believed by their links. Signatures are checked where answers differ, where a link is not trusted, and in an audit. Pure.
+ * Gathers replicas' signed answers to one request until f+1 of them agree, and finds those that contradict. Equal
+ * answers are accepted on the authentication of their links. Signatures are checked where answers differ, where a link
+ * is not trusted, and in an audit.
  */
 public final class ReplyCollector {
     private final Supplier<Configuration> newest;
@@ -116,7 +117,7 @@ public final class ReplyCollector {
         return parsed;
     }
 
-    /** How many replicas there are to answer. */
+    /** The number of replicas that can answer. */
     public int replicas() {
         return size.n();
     }
@@ -138,14 +139,15 @@ public final class ReplyCollector {
     }
 
     /**
-     * Takes one more answer; true if with it f+1 replicas agree for the first time. That all must be asked again is nothing to agree upon.
+     * Adds an answer, and returns true if f+1 replicas now agree for the first time. An answer that only asks for a
+     * resend does not count.
      */
     public boolean add(int replica, SignedReply reply) {
         follow();
         if (!configuration.votes(replica)) {
             return false;
         }
-        Optional<ReplicaAnswer> news = answers.add(replica, reply);
+        Optional<ReplicaAnswer> added = answers.add(replica, reply);
         if (isAudited) {
             answers.verify(any -> true);
         } else if (!sequenceMatters && accepted.isEmpty() && !trustsLink.test(replica)) {
@@ -153,11 +155,11 @@ public final class ReplyCollector {
         }
         isDisputed = isDisputed || answers.differ();
         boolean isAccepted = accepted.isEmpty()
-                && news.isPresent()
-                && isSupported(news.get(), size.oneCorrect())
+                && added.isPresent()
+                && isSupported(added.get(), size.oneCorrect())
                 && parse(reply.getLeaf()).filter(EnvelopeAnswer::settlesNothing).isEmpty();
         isDisputed |= answers.hasDropped();
-        accepted = isAccepted ? news : accepted;
+        accepted = isAccepted ? added : accepted;
         return isAccepted;
     }
 
@@ -172,7 +174,7 @@ public final class ReplyCollector {
         }
     }
 
-    /** Whether so many replicas, f+1 or more, signed what was accepted. */
+    /** Whether this many replicas, f+1 or more, have signed the accepted answer. */
     public boolean isSupportedBy(int replicas) {
         return accepted.isPresent() && isSupported(accepted.get(), replicas);
     }
@@ -182,23 +184,23 @@ public final class ReplyCollector {
         return answers.countSenders(any -> true) == size.n();
     }
 
-    /** Whether all n replicas answered for good and no f+1 agree. */
+    /** Whether all n replicas have given a final answer and no f+1 agree. */
     public boolean isHopeless() {
         if (accepted.isPresent() || !hasHeardAll()) {
             return false;
         }
         answers.verify(any -> true); // A replica that has signed badly may still answer.
-        return answers.countSenders(ReplyCollector::isForGood) == size.n();
+        return answers.countSenders(ReplyCollector::isFinal) == size.n();
     }
 
-    /** Unless operations found no room: then there may be another answer to come. */
-    private static boolean isForGood(ReplicaAnswer answer) {
+    /** An answer is final unless some results did not fit into it. */
+    private static boolean isFinal(ReplicaAnswer answer) {
         return EnvelopeAnswer.view(answer.leaf())
-                .filter(told -> told.replies().size() < told.told())
+                .filter(claimed -> claimed.replies().size() < claimed.resultCount())
                 .isEmpty();
     }
 
-    /** Answers that a correct replica does not give, and that were not found before; none before something is accepted. */
+    /** The newly found answers that no correct replica gives. The list is empty until an answer is accepted. */
     public List<Contradictions.Found> contradictions() {
         return accepted().map(contradictions::find).orElse(List.of());
     }
@@ -226,7 +228,7 @@ public final class ReplyCollector {
         return answers.countSenders(agrees) >= replicas;
     }
 
-    /** What a replica says that a batch came to: equal at one sequence for all correct replicas. */
+    /** A replica's claim about the outcome of a batch. All correct replicas make the same claim at one sequence. */
     public record Position(long sequence, ByteString chainHead, ByteString root, ByteString history) {}
 
     /** One answer of one replica. */
@@ -241,9 +243,12 @@ public final class ReplyCollector {
     }
 
     /**
-     * Finds, among the answers to one question, those that a correct replica does not give. What f+1 replicas sign of a batch is
-     * true, since one of them is correct. A correct replica may leave a batch out, as it took a state or its answer was lost, and
-     * differ in another where an operation finds no room, has expired or is forgotten; not in what an operation came to.
+     * Finds the answers to one request that no correct replica gives. A claim about a batch is true if f+1 replicas
+     * sign it, because one of them is correct.
+     *
+     * <p>A correct replica may leave a batch out, if it has fetched a state or its answer was lost. Its answer in
+     * another batch may differ in whether a result fitted, has expired or was forgotten. The result itself never
+     * differs.
      */
     public static final class Contradictions {
         /** One answer that others refute. */
@@ -252,7 +257,7 @@ public final class ReplyCollector {
                 return fault(Optional.of(operation), Optional.of(accepted));
             }
 
-            /** Of an event, which nobody has asked for. */
+            /** The fault for an event, which has no operation. */
             public ReplicaFault fault() {
                 return fault(Optional.empty(), Optional.empty());
             }
@@ -274,11 +279,11 @@ public final class ReplyCollector {
             this.answers = answers;
         }
 
-        /** What was not found before; each replica once for each kind. */
+        /** The contradictions that were not found before. Each replica is reported once for each kind. */
         List<Found> find(ByteString accepted) {
             List<Found> found = new ArrayList<>();
             if (answers.areAtOnePosition()) {
-                return found; // no signature needs to be checked where all tell the same
+                return found; // No signature needs a check if all replicas agree.
             }
             List<Position> truths = answers.stream()
                     .map(ReplicaAnswer::sequence)
@@ -293,7 +298,7 @@ public final class ReplyCollector {
             return found;
         }
 
-        /** What f+1 replicas sign of a batch; empty while nobody can tell who is right. */
+        /** The position that f+1 replicas have signed for a batch; empty while that is undecided. */
         private Optional<Position> attested(long sequence) {
             if (answers.countSenders(answer -> answer.sequence() == sequence) < size.oneCorrect()) {
                 return Optional.empty();
@@ -324,7 +329,7 @@ public final class ReplyCollector {
         private boolean isRefuted(Kind kind, ReplicaAnswer answer, Position truth, ByteString accepted) {
             if (answer.sequence() == SignedReplies.NO_BATCH
                     || !answer.position().history().equals(truth.history())) {
-                return false; // A memory depends on when it is asked, and answers of two histories may differ.
+                return false; // A recalled answer depends on when it is asked for, and two histories may differ.
             }
             return kind == Kind.CONTRADICTS_ITS_BATCH
                     ? answer.sequence() == truth.sequence()
@@ -332,18 +337,21 @@ public final class ReplyCollector {
                     : leavesOut(answer, truth) && contradicts(answer.leaf(), accepted);
         }
 
-        /** Events, and what is no answer at all, differ or do not. */
-        private static boolean contradicts(ByteString told, ByteString accepted) {
-            if (told.equals(accepted)) {
+        /** Events and malformed answers contradict each other whenever their bytes differ. */
+        private static boolean contradicts(ByteString claimed, ByteString accepted) {
+            if (claimed.equals(accepted)) {
                 return false;
             }
             Optional<EnvelopeAnswer> truth = EnvelopeAnswer.view(accepted);
-            Optional<EnvelopeAnswer> answer = EnvelopeAnswer.view(told);
+            Optional<EnvelopeAnswer> answer = EnvelopeAnswer.view(claimed);
             boolean areAnswers = truth.isPresent() && answer.isPresent();
             return !areAnswers || answer.get().contradicts(truth.get());
         }
 
-        /** It tells of a later batch and not of the true one, or of an earlier one that f+1 senders of the true one left out. */
+        /**
+         * Whether the answer's sender reports a later batch but not the true one, or an earlier batch that f+1 senders
+         * of the true one did not report.
+         */
         private boolean leavesOut(ReplicaAnswer answer, Position truth) {
             if (answer.sequence() > truth.sequence()) {
                 return !answers.senders(other -> other.sequence() == truth.sequence())

@@ -1,6 +1,7 @@
 /**
- * What a client of a group does, without threads, clocks or links: open {@link org.kingcobra.bft.internal.client.ClientCore} first. The library
- * runs it in {@code runtime}, the simulator in virtual time.
+ * The logic of a client, without threads, clocks or links. Start with
+ * {@link org.kingcobra.bft.internal.client.ClientCore}. The library runs it in {@code runtime}, and the simulator runs
+ * it in virtual time.
  */
 @NullMarked
 package org.kingcobra.bft.internal.client;

@@ -31,7 +31,7 @@ import org.kingcobra.bft.internal.runtime.ClientRuntime;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.runtime.ReplicaClocks;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle;
 import org.kingcobra.bft.internal.runtime.Workers;
@@ -55,7 +55,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     private final Supplier<ConfigurationChain> configurations;
     private final List<R> replicas;
     private final ClientOptions clientOptions;
-    private final Room room;
+    private final MemoryBudget budget;
     private final ReplicaClocks clocks;
     private final Stops stops;
     private final AtomicLong instancesOpened = new AtomicLong();
@@ -86,7 +86,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         this.configurations = configurations;
         this.replicas = replicas;
         this.clientOptions = options.client();
-        this.room = new Room(heap.operations());
+        this.budget = new MemoryBudget(heap.operations());
         this.stops = new Stops(() -> configurations.get().newest(), workers.listeners());
         this.firstNumber = Limits.operationAfterRestart(executed(replicas));
         this.clocks = new ReplicaClocks(replicas, options);
@@ -192,7 +192,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         checkArgument(
                 configurations().lastWith(identity.id()).isEmpty(),
                 "expected an identity that is no replica of the group");
-        return attach(identity, nextInstance(), clientOptions, room);
+        return attach(identity, nextInstance(), clientOptions, budget);
     }
 
     /** The ids look random, but equal runs have equal ones. A restart has a higher first number. */
@@ -208,11 +208,11 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
 
     /** The client through which a replica sends its own commands. */
     private GroupClient attachReplica(Identity identity) {
-        return attach(identity, 0, ReplicaHandle.OWN_CLIENT, new Room(Long.MAX_VALUE));
+        return attach(identity, 0, ReplicaHandle.OWN_CLIENT, new MemoryBudget(Long.MAX_VALUE));
     }
 
     /** A client begins above the numbers of its key's closed clients, and so above the watermark that they leave. */
-    private GroupClient attach(Identity identity, long instance, ClientOptions options, Room operationBudget) {
+    private GroupClient attach(Identity identity, long instance, ClientOptions options, MemoryBudget operationBudget) {
         synchronized (clients) {
             if (closed) {
                 throw new GroupClosedException();
@@ -293,7 +293,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
 
     @Override
     public void crash(int replica) {
-        replicas.get(replica).stop("the program has crashed it");
+        replicas.get(replica).stop("the application has called crash()");
         crashEngine(replica);
         reportStops();
     }

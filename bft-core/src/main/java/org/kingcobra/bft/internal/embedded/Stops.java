@@ -12,7 +12,7 @@ import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.internal.runtime.Workers;
 import org.kingcobra.bft.membership.Configuration;
 
-/** Which replicas of a group have stopped and why, and who wants to know. */
+/** The stopped replicas of a group with their reasons, and the listeners for stops. */
 final class Stops {
     private final Supplier<Configuration> newest;
     private final Executor threads;
@@ -20,7 +20,7 @@ final class Stops {
     private final List<Consumer<ReplicaStop>> listeners = new ArrayList<>();
 
     /**
-     * @param threads where listeners are called
+     * @param threads the executor that calls the listeners
      */
     Stops(Supplier<Configuration> newest, Executor threads) {
         this.newest = newest;
@@ -34,7 +34,7 @@ final class Stops {
         listeners.add(call);
     }
 
-    /** A replica runs no more; true if it is news. */
+    /** Records a stop, and returns true if it is new. */
     synchronized boolean add(int replica, String reason) {
         if (stops.stream().anyMatch(known -> known.replica() == replica)) {
             return false;
@@ -68,7 +68,8 @@ final class Stops {
         String each = stops.stream()
                 .map(stop -> "replica " + stop.replica() + ": " + stop.reason())
                 .collect(Collectors.joining("; "));
-        return new GroupStoppedException("the group has stopped for good: " + (replicas - stoppedVoters()) + " of its "
-                + replicas + " replicas run, and it needs " + (replicas - tolerated()) + " (" + each + ")");
+        return new GroupStoppedException(
+                "the group has stopped permanently: " + (replicas - stoppedVoters()) + " of its " + replicas
+                        + " replicas run, and it needs " + (replicas - tolerated()) + " (" + each + ")");
     }
 }

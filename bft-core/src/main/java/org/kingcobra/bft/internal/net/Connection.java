@@ -45,7 +45,7 @@ public final class Connection {
     /** Reading pauses after this much, until the receiver has handled it. So a sender cannot outrun the others. */
     static final int WINDOW_BYTES = 512 << 10;
 
-    /** What a frame counts in the window beside its bytes, since even a small one may cost a signature check. */
+    /** The cost of a frame in the window beside its bytes. Even a small frame may need a signature check. */
     static final int FRAME_COST_BYTES = 4 << 10;
 
     /** The frames that a monitor may send at once. It gets one more with each tick. */
@@ -169,7 +169,7 @@ public final class Connection {
         return ageTicks;
     }
 
-    /** Whether frames have kept arriving here for so many ticks after another connection was opened. */
+    /** Whether frames have kept arriving here for this many ticks after another connection was opened. */
     boolean hasOutlasted(Connection newer, int ticks) {
         return !isPaused && newer.ageTicks - silentTicks > ticks;
     }

@@ -17,14 +17,17 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.model.ClientId;
 
-/** Which incoming connections a replica keeps. Where room is short, the address that has the most gives way. */
+/**
+ * Decides which incoming connections a replica keeps. When a quota is full, the address with the most connections loses
+ * one.
+ */
 final class ConnectionQuotas {
-    /** So many addresses can use their whole quota of handshakes at one time. */
+    /** This many addresses can use their whole quota of handshakes at one time. */
     private static final int ADDRESSES_AT_FULL_QUOTA = 8;
 
     private static final int BAN_TICKS = 60 * Transport.TICKS_PER_SECOND;
 
-    /** Beyond so many banned keys, the oldest ban ends early. */
+    /** Beyond this many banned keys, the oldest ban ends early. */
     private static final int BANS_MAX = 1 << 14;
 
     private final ConnectionLimits limits;
@@ -47,17 +50,17 @@ final class ConnectionQuotas {
         InetAddress from = connection.address();
         int quota = limits.handshakesPerAddress();
         long total = isOfAReplica ? Long.MAX_VALUE : (long) ADDRESSES_AT_FULL_QUOTA * quota;
-        boolean hasRoom = begunThisTick.count(from) < quota
+        boolean isAdmitted = begunThisTick.count(from) < quota
                 && begunThisTick.size() < total
                 && (handshakes.get(from).size() < quota || closeStalled(handshakes.get(from)))
                 && (handshakes.size() < total
                         || closeStalled(handshakes.values())
                         || takeFromLargest(handshakes, from));
-        if (hasRoom) {
+        if (isAdmitted) {
             begunThisTick.add(from);
             handshakes.put(from, connection);
         }
-        return hasRoom;
+        return isAdmitted;
     }
 
     /** Returns the reason for a refusal. Anybody can be a monitor, so monitors have a quota of their own and displace no client. */
@@ -70,10 +73,10 @@ final class ConnectionQuotas {
             monitors.put(from, connection);
             return Optional.empty();
         }
-        boolean hasRoom = clients.get(from).size() < limits.clientsPerAddress()
+        boolean isAdmitted = clients.get(from).size() < limits.clientsPerAddress()
                 && (clients.size() < limits.clients() || takeFromLargest(clients, from))
                 && clients.put(from, connection);
-        return hasRoom
+        return isAdmitted
                 ? Optional.empty()
                 : Optional.of("too many client connections: it takes " + limits.clients() + ", and "
                         + limits.clientsPerAddress() + " of one address");

@@ -35,8 +35,8 @@ final class FrameMemory {
     }
 
     /**
-     * Closes connections of whoever holds the most. A replica's connections count together, since many clients may share
-     * this memory. Clients go first if they hold half, so they cannot displace a replica.
+     * Closes connections of the peer that holds the most memory. A replica's connections count together, since many
+     * clients may share this memory. Clients go first if they hold half, so they cannot displace a replica.
      */
     private void shed() {
         isShedding.set(false);

@@ -35,7 +35,7 @@ final class Greetings {
                                 + ", and the client expects another: run 'kingcobra status'");
     }
 
-    /** The answer to a dialer must come from the key that holds the seat now. */
+    /** The answer to a dialer must come from the key that holds the replica id now. */
     static Optional<String> judgeAnswer(Connection connection, LinkHelloOrBuilder own) {
         PeerLink link = connection.link;
         if (link == null || link.isEnded()) {

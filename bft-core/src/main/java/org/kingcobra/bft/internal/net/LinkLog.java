@@ -39,11 +39,11 @@ final class LinkLog {
 
     void warn(PeerLink link, String problem) {
         if (link.lane == Lane.ORDER_LANE && mayWrite(link.replicaId)) {
-            LOG.warn("{} doubts replica {}: {}", name, link.replicaId, problem);
+            LOG.warn("{} warns of replica {}: {}", name, link.replicaId, problem);
         }
     }
 
-    /** An incoming connection that served no link has ended. A client that leaves is no news. */
+    /** An incoming connection that served no link has ended. A client that leaves is not logged. */
     void dropped(Connection connection, String reason) {
         if (!reason.equals(Connection.CLOSED_BY_PEER) && mayWrite(STRANGERS)) {
             LOG.warn(

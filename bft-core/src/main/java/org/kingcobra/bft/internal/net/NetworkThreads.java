@@ -44,7 +44,7 @@ public final class NetworkThreads implements AutoCloseable {
         this.resolver = resolver;
     }
 
-    /** Netty 4.1 binds an event loop to one thread for good. A replica then hands its frames to that thread. */
+    /** Netty 4.1 binds an event loop to one thread permanently. A replica then hands its frames to that thread. */
     @SuppressWarnings("deprecation") // The successor of NioEventLoopGroup does not exist in Netty 4.1.
     private static EventLoop newLoop() {
         try {
@@ -61,8 +61,8 @@ public final class NetworkThreads implements AutoCloseable {
         return loop instanceof NetworkDriver shared ? shared : NetworkDriver.NONE;
     }
 
-    private static ThreadFactory named(String what) {
-        return new DefaultThreadFactory("kingcobra-" + what, true);
+    private static ThreadFactory named(String role) {
+        return new DefaultThreadFactory("kingcobra-" + role, true);
     }
 
     /** Runs a task on the event loop. After the end, the task is dropped. */

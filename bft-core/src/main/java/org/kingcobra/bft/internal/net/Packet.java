@@ -36,7 +36,7 @@ public record Packet(FrameKind kind, ByteString payload) {
         return Optional.of(new Packet(kind, UnsafeByteOperations.unsafeWrap(payload)));
     }
 
-    /** Writes what precedes the payload. */
+    /** Writes the length and the kind. */
     public void writeHeader(ByteBuf out) {
         out.writeInt(payload.size()).writeByte(kind.getNumber());
     }

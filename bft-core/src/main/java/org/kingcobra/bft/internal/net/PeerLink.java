@@ -18,13 +18,13 @@ final class PeerLink {
     private static final int BACKOFF_MILLIS_MIN = 20;
     private static final int BACKOFF_MILLIS_MAX = 1_000;
 
-    /** A replaced connection stays open so long, since the other side may still send on it. */
+    /** A replaced connection stays open this long, since the other side may still send on it. */
     private static final int RETIRE_MILLIS = 2_000;
 
     /** One for each direction, and one that each of those has replaced. */
     private static final int CONNECTIONS_MAX = 4;
 
-    /** What a process has sent before its end arrives within so many ticks. */
+    /** The last frames of a process that has ended arrive within this many ticks. */
     private static final int STRAGGLER_TICKS = 3 * Transport.TICKS_PER_SECOND;
 
     private static final int REMINDER_TICKS = 60 * Transport.TICKS_PER_SECOND;
@@ -56,7 +56,10 @@ final class PeerLink {
         return current;
     }
 
-    /** Why it has no connection, or that two processes answer. Empty if all is well, and during the first attempt. */
+    /**
+     * The reason why it has no connection, or a warning that two processes answer. Empty if all is well, and during the
+     * first attempt.
+     */
     String problem() {
         return problem;
     }
@@ -136,9 +139,9 @@ final class PeerLink {
     void dialFailed(String reason) {
         isDialing = false;
         if (current.isEmpty() && !isEnded) {
-            boolean isNews = !reason.equals(problem);
+            boolean isNew = !reason.equals(problem);
             problem = reason;
-            if (isNews) {
+            if (isNew) {
                 transport.unreachable(this, address, reason);
             }
         }

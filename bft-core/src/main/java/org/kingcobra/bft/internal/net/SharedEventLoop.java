@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SharedEventLoop extends SingleThreadIoEventLoop implements NetworkDriver {
     private static final long STANDBY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** After so long, tasks give way to the sockets and to the replica. */
+    /** After this time, tasks give way to the sockets and to the replica. */
     private static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long MILLISECOND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

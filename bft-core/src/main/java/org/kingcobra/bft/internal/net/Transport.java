@@ -50,14 +50,14 @@ public final class Transport implements AutoCloseable {
 
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
-    /** Who holds a seat, and where. */
+    /** A replica's key and address. */
     public record Route(ClientId key, Address address) {}
 
     /**
-     * What is fixed while it runs.
+     * The fixed settings of a transport.
      *
-     * @param name of its owner, for the log
-     * @param lanes what it dials to each replica
+     * @param name the owner's name, for the log
+     * @param lanes the lanes that it dials to each replica
      * @param clientFrameBytesMax the largest frame from a client
      */
     public record Settings(String name, List<Lane> lanes, ConnectionLimits limits, int clientFrameBytesMax) {}
@@ -119,7 +119,9 @@ public final class Transport implements AutoCloseable {
         execute(() -> listener.ifPresent(channel -> channel.config().setAutoRead(true)));
     }
 
-    /** Replaces the routes. The connections of a key that has lost its seat are closed, with their queued frames. */
+    /**
+     * Replaces the routes. The connections of a key that has lost its replica id are closed, with their queued frames.
+     */
     public void route(Map<Integer, Route> routes) {
         if (!threads.loop.inEventLoop()) {
             execute(() -> route(routes));
@@ -138,7 +140,7 @@ public final class Transport implements AutoCloseable {
         links = next.build();
         before.values().stream()
                 .filter(link -> !links.containsEntry(link.replicaId, link))
-                .forEach(link -> link.end("its key has lost the seat"));
+                .forEach(link -> link.end("its key no longer belongs to the replica"));
     }
 
     /** The connection on which frames to a replica leave, if there is one. */
@@ -149,7 +151,7 @@ public final class Transport implements AutoCloseable {
                 : lanes.get(settings.lanes.indexOf(lane)).current();
     }
 
-    /** The seats whose first lane has a connection. */
+    /** The replicas whose first lane has a connection. */
     public List<Integer> linkedReplicas() {
         return links.keySet().stream()
                 .filter(replicaId ->
@@ -157,12 +159,15 @@ public final class Transport implements AutoCloseable {
                 .toList();
     }
 
-    /** Why a seat has no connection, or that two processes hold it. Empty if all is well, and at first. */
+    /**
+     * The reason why a replica has no connection, or a warning that two processes hold its key. Empty if all is well,
+     * and at first.
+     */
     public String problem(int replicaId) {
         return links.get(replicaId).stream().findFirst().map(PeerLink::problem).orElse("");
     }
 
-    /** Asks whoever listens at an address for newer configurations. */
+    /** Asks the process that listens at an address for newer configurations. */
     public void askForConfigurations(Address address) {
         execute(() -> {
             if (asked.add(address)) {
@@ -237,8 +242,8 @@ public final class Transport implements AutoCloseable {
         return new Connection(this, channel, other, isDialed);
     }
 
-    private void begin(Connection connection, boolean hasRoom) {
-        if (hasRoom && !isClosed) {
+    private void begin(Connection connection, boolean isAdmitted) {
+        if (isAdmitted && !isClosed) {
             connections.add(connection);
             threads.memory.connections.add(connection);
             connection.start();

@@ -8,7 +8,7 @@ import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.model.ClientId;
 
-/** What a {@link Transport} tells its owner. All methods run on the event loop and must not block. */
+/** The callbacks of a {@link Transport} to its owner. All methods run on the event loop and must not block. */
 public interface TransportHandler {
     /**
      * This side's first frame, without the lane.
@@ -26,7 +26,7 @@ public interface TransportHandler {
     /** The first lane to a replica has no connection any more. */
     void unlinked(int replicaId);
 
-    /** A frame from the replica in this seat. An exception closes the connection. */
+    /** A frame from a replica. An exception closes the connection. */
     void fromReplica(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException;
 
     /** A client has sent HELLO. The handler gives the reason for a refusal, or none: once, now or later, on any thread. */

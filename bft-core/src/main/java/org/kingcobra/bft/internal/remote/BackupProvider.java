@@ -246,7 +246,7 @@ public final class BackupProvider implements Backups.Provider {
         }
         Instant time = Instant.EPOCH.plus(old.host().agreedTimeMicros(), ChronoUnit.MICROS);
         if (Duration.between(time, Instant.now()).toDays() >= GroupOptions.EngineSettings.CLOCK_JUMP_DAYS_MAX - 1) {
-            warnings.add("Agreed time goes on from " + time
+            warnings.add("Agreed time continues from " + time
                     + ". So large a jump needs consent: start the replicas with --confirm-date and today's date.");
         }
         return new Backups.Recovery(

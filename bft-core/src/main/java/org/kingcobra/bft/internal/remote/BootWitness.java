@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a first boot from a lost folder by asking the peers (docs/how-to/run-a-group.md). No local file can tell, because a
+ * Distinguishes a first boot from a lost folder by asking the peers (docs/how-to/run-a-group.md). No local file can tell, because a
  * restored or read-only configuration looks the same both times. {@link BootPoll} has the rules, and this class the files.
  *
  * <p>Its record, {@code boots/record}, also names the history that the folder belongs to.
@@ -55,7 +55,7 @@ final class BootWitness implements AutoCloseable {
 
     private boolean wasDamaged;
 
-    /** As the other, for a group that may have any history. */
+    /** As the other constructor, for a group that may have any history. */
     BootWitness(Path data, Self member) throws IOException {
         this(data, member, Optional.empty());
     }

@@ -53,7 +53,7 @@ import org.kingcobra.bft.model.Identity;
 final class ClientEndpoint extends RemoteGroup implements TransportHandler, AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /** How long the slowest replicas may take after n-f have answered. */
+    /** The time that the slowest replicas get after n-f have answered. */
     private static final Duration GRACE = Duration.ofMillis(250);
 
     /** While no quorum answers, the delay between two probes doubles up to this. */
@@ -66,9 +66,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private final Duration timeout;
     private final AtomicLong lastProbe = new AtomicLong();
     private final Map<Integer, LinkReport> reports = new ConcurrentHashMap<>();
-    private final Object news = new Object();
+    private final Object progress = new Object();
 
-    /** The running polls for a free operation number, by configuration and history. Guarded by {@link #news}. */
+    /** The running polls for a free operation number, by configuration and history. Guarded by {@link #progress}. */
     private final Map<Configuration, Map<ByteString, FirstOperationPoll>> polls = new HashMap<>();
 
     private boolean isPolling;
@@ -86,7 +86,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     private record BackupCall(long number, CompletableFuture<BackupResponse> response) {}
 
-    /** That of the group.yaml, or else that of the quorum which answered first. A client never follows another one. */
+    /**
+     * The history of the group.yaml, or else of the first quorum that answered. A client never follows another history.
+     */
     private volatile Optional<Digest> history;
 
     private ClientEndpoint(
@@ -124,7 +126,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                         && !config.genesis().standbys().contains(identity.id()),
                 "expected an identity that is no replica of the group");
         ClientEndpoint endpoint = start(config, identity, Lane.CLIENT_LANE, Duration.ofMillis(options.timeoutMillis()));
-        GroupClient client = endpoint.open(identity, options, endpoint.threads.room(), endpoint.session);
+        GroupClient client = endpoint.open(identity, options, endpoint.threads.budget(), endpoint.session);
         endpoint.refreshNumber();
         return client;
     }
@@ -132,7 +134,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     /** Starts a poll for a number above those of the key's other instances, and so above its watermark. */
     @Override
     public void refreshNumber() {
-        synchronized (news) {
+        synchronized (progress) {
             if (!isPolling) {
                 isPolling = true;
                 long firstProbe = probe();
@@ -143,7 +145,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     private void pollAgain(long firstProbe, Duration delay) {
-        synchronized (news) {
+        synchronized (progress) {
             if (!isPolling || pollFrom != firstProbe || isClosed) {
                 return;
             }
@@ -155,7 +157,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     private void onReport(int replicaId, LinkReport report) {
-        synchronized (news) {
+        synchronized (progress) {
             reports.put(replicaId, report);
             if (isPolling
                     && report.getNumber() >= pollFrom
@@ -169,7 +171,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 poll.add(replicaId, LinkCodec.mark(report.getMark()), report.getFirstFree());
                 poll.result().ifPresent(number -> endPoll(new Digest(report.getHistory()), number));
             }
-            news.notifyAll();
+            progress.notifyAll();
         }
     }
 
@@ -209,7 +211,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                                         .collect(Collectors.joining()));
     }
 
-    /** Up to 2f replicas may lack a permit that was just acknowledged, so it takes the word of n-f. */
+    /** Up to 2f replicas may lack a permit that was just acknowledged, so n-f replicas must refuse the key. */
     private boolean isNotPermitted() {
         Configuration newest = configurations().newest();
         long refusals = newest.voters().stream()
@@ -229,7 +231,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     /** A replica lags if it does not reach, within the grace period, what f+1 replicas had executed at first. */
     static GroupStatus status(GroupConfig config, Duration timeout) {
         try (ClientEndpoint endpoint = start(config, Identities.generate(), Lane.MONITOR_LANE, timeout)) {
-            return endpoint.survey();
+            return endpoint.pollStatus();
         }
     }
 
@@ -252,7 +254,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         return call.response;
     }
 
-    private GroupStatus survey() {
+    private GroupStatus pollStatus() {
         long first = probe();
         await(
                 timeout,
@@ -359,10 +361,10 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     /** An interrupt ends the wait, and stays set. */
     private void await(Duration longest, BooleanSupplier condition) {
         long startNanos = System.nanoTime();
-        synchronized (news) {
+        synchronized (progress) {
             try {
                 while (!condition.getAsBoolean() && System.nanoTime() - startNanos < longest.toNanos()) {
-                    news.wait(POLL.toMillis());
+                    progress.wait(POLL.toMillis());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -372,7 +374,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     /** The report of a replaced key must not count for its successor. */
     private void route(ConfigurationChain chain) {
-        synchronized (news) {
+        synchronized (progress) {
             reports.keySet()
                     .removeIf(replicaId -> !chain.newest()
                             .key(replicaId)

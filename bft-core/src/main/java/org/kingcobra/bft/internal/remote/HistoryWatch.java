@@ -49,7 +49,7 @@ final class HistoryWatch implements Founding.Io {
     private final OrderSettings timers;
     private final BiConsumer<Integer, ByteString> foundingLinks;
 
-    /** Of the peers that have a link. */
+    /** The last announcement of each linked peer. */
     private final Map<Integer, Announcement> announced = new TreeMap<>();
 
     /** The peers whose last announcement named another history. It is read on the event loop, and outlasts their links. */
@@ -129,7 +129,7 @@ final class HistoryWatch implements Founding.Io {
     }
 
     /**
-     * Goes on until the replica has a history, and the proof of it if a peer shows one.
+     * Takes the next step towards a history, and adopts its proof if a peer sends one.
      *
      * @param hasWaited whether every peer has had its chance to announce one
      */
@@ -182,7 +182,7 @@ final class HistoryWatch implements Founding.Io {
         return founding.get().proof();
     }
 
-    /** Whether so many voters are in other histories that this one has no quorum. */
+    /** Whether this history has no quorum because too many voters are in other ones. */
     synchronized boolean isOutnumbered(Configuration group) {
         return Sets.intersection(foreign, announced.keySet()).stream()
                         .filter(group::votes)
@@ -191,8 +191,9 @@ final class HistoryWatch implements Founding.Io {
     }
 
     /**
-     * Why this replica must stop: more voters than its history can spare are in another one, which a quorum has founded.
-     * Neither is enough alone. A faulty peer may keep the proof of a history that the operator has long given up.
+     * The reason why this replica must stop, if any: more voters than its history can spare are in another one, which a
+     * quorum has founded. Neither is enough alone. A faulty peer may keep the proof of a history that the operator has
+     * long given up.
      */
     synchronized Optional<String> reasonToStop(Configuration group) {
         return announced.entrySet().stream()

@@ -52,7 +52,7 @@ import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.HeapShares;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaClocks;
@@ -76,7 +76,10 @@ import org.kingcobra.bft.state.StateImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The life of one replica on the network: its folder, its port, its first boot, its history, its clock and its stop. */
+/**
+ * The life cycle of one replica on the network: its folder, its port, its first boot, its history, its clock and its
+ * stop.
+ */
 final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkReplica.class);
     private static final long TIMER_MILLIS = 50;
@@ -226,7 +229,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         boolean isStarted = false;
         try {
             endpoint.transport.bind(address);
-            GroupClient own = endpoint.open(replica.replies().identity(), OWN_CLIENT, new Room(Long.MAX_VALUE), 0);
+            GroupClient own =
+                    endpoint.open(replica.replies().identity(), OWN_CLIENT, new MemoryBudget(Long.MAX_VALUE), 0);
             own.connected();
             replica.attach(own);
             replica.replies().attach(own.instance(), own);
@@ -304,7 +308,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
     }
 
-    /** Acts on what the peers have said: finds the history, starts in it, and leaves it if it is not the group's. */
+    /** Acts on the peers' announcements: finds the history, starts in it, and leaves it if it is not the group's. */
     private synchronized void advance() throws IOException {
         if (isStopping.get()) {
             return;
@@ -508,7 +512,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     @Override
     public void crash() {
-        stopSoon(Optional.of("the program has crashed it"));
+        stopSoon(Optional.of("the application has called crash()"));
         Uninterruptibles.awaitUninterruptibly(stopped);
     }
 

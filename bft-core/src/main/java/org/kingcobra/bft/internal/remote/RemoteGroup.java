@@ -30,7 +30,7 @@ import org.kingcobra.bft.internal.runtime.ClientRuntime;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.runtime.PeerLog;
 import org.kingcobra.bft.internal.runtime.Workers;
 import org.kingcobra.bft.internal.util.Wire;
@@ -52,7 +52,7 @@ abstract class RemoteGroup extends ClientRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
 
     final GroupConfig config;
-    /** Tells this process from another one with the same key. */
+    /** Distinguishes this process from another one with the same key. */
     final long session = new SecureRandom().nextLong();
 
     private final Map<Integer, Long> sequences = new ConcurrentHashMap<>();
@@ -76,8 +76,8 @@ abstract class RemoteGroup extends ClientRuntime {
         routes.keySet().forEach(replicaId -> send(replicaId, kind, payload));
     }
 
-    final GroupClient open(Identity identity, ClientOptions options, Room room, long instance) {
-        GroupClient opened = new GroupClient(this, options, identity, room, new GroupClient.Numbering(instance, 1));
+    final GroupClient open(Identity identity, ClientOptions options, MemoryBudget budget, long instance) {
+        GroupClient opened = new GroupClient(this, options, identity, budget, new GroupClient.Numbering(instance, 1));
         client = Optional.of(opened);
         return opened;
     }
@@ -90,10 +90,10 @@ abstract class RemoteGroup extends ClientRuntime {
         return routes;
     }
 
-    /** Routes the transport to these seats. An address that the group has ordered overrides that of the file. */
-    final void follow(ConfigurationChain newer, Map<Integer, Member> seats, Transport transport) {
+    /** Routes the transport to these members. An address that the group has ordered overrides that of the file. */
+    final void follow(ConfigurationChain newer, Map<Integer, Member> members, Transport transport) {
         SortedMap<Integer, Transport.Route> found = new TreeMap<>();
-        seats.forEach((replicaId, holder) -> address(replicaId, holder)
+        members.forEach((replicaId, holder) -> address(replicaId, holder)
                 .ifPresent(address -> found.put(replicaId, new Transport.Route(holder.key(), address))));
         sequences
                 .keySet()
@@ -126,12 +126,12 @@ abstract class RemoteGroup extends ClientRuntime {
         }
     }
 
-    /** Whether somebody else listens there. */
+    /** Whether the address is not this process's own. */
     boolean isOfAnother(Address address) {
         return true;
     }
 
-    /** Repeats what the replica's earlier connection may have lost. */
+    /** Resends the frames that the replica's earlier connection may have lost. */
     final void restore(int replicaId) {
         synchronized (topics) {
             topics.keySet().forEach(topic -> send(replicaId, FrameKind.SUBSCRIBE, ByteString.copyFromUtf8(topic)));
@@ -143,7 +143,7 @@ abstract class RemoteGroup extends ClientRuntime {
         return Stream.concat(client.stream(), topics.values().stream().flatMap(Set::stream));
     }
 
-    /** Runs the task when the client and its subscriptions have processed what has arrived. */
+    /** Runs the task when the client and its subscriptions have processed the replies so far. */
     final void afterReplies(Runnable task) {
         AtomicInteger left = new AtomicInteger(1);
         Runnable done = () -> {
@@ -207,7 +207,7 @@ abstract class RemoteGroup extends ClientRuntime {
         ClientId convicted = BatchValidation.convicted(evidence, chain, signatures())
                 .orElseThrow(() -> new InvalidProtocolBufferException("expected evidence that convicts a replica"));
         if (chain.newest().replicaIdOf(convicted) < 0) {
-            return; // A retired key may sign anything, and its seat may have a successor.
+            return; // A retired key may sign anything, and another key may hold its replica id.
         }
         proofs.putIfAbsent(
                 convicted, PeerLog.fault(MessageCodec.decodeEvidence(evidence).orElseThrow(), evidence));

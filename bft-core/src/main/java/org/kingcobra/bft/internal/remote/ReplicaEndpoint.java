@@ -51,7 +51,7 @@ import org.kingcobra.bft.model.FormatVersion;
 
 /** Joins a {@link RunningReplica} to its transport: to its peers, to its clients, and as a client of the group itself. */
 final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
-    /** What the process around the replica does. No method may block. */
+    /** The callbacks to the process around the replica. No method may block. */
     interface Owner {
         ByteString bootToken();
 
@@ -85,11 +85,11 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
         void retired();
 
-        /** What the replica sends through: these links, unless a test puts faults between. */
+        /** The links through which the replica sends. A test may wrap the direct links to inject faults. */
         Links wrap(Links direct);
     }
 
-    /** Two certificates and the boot tokens of the largest group, with room to spare. */
+    /** Two certificates and the boot tokens of the largest group, with a margin. */
     private static final int HISTORY_BYTES_MAX = 64 << 10;
 
     final RunningReplica replica;
@@ -324,7 +324,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         connection.send(FrameKind.BACKUP, nothing.build().toByteString());
     }
 
-    /** A monitor gets an answer at once if the replica's thread does not turn. */
+    /** A monitor gets an answer at once if the replica's thread is busy or stuck. */
     private void report(Connection connection, long probe) {
         Health health = replica.monitor().health();
         LinkReport.Builder report = LinkReport.newBuilder()

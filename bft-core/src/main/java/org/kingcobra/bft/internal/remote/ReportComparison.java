@@ -12,7 +12,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The replicas' reports for one status. Each is a replica's own word, so it is compared with those of the others.
+ * The replicas' reports for one status. Each is an unverified claim, so it is compared with those of the others.
  *
  * @param history the only one that the group.yaml accepts, if it names one
  * @param reached a batch that f+1 replicas had executed when the status began

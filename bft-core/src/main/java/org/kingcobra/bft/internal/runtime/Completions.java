@@ -16,31 +16,33 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.client.ClientEffect;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 
 /**
- * Tells the callers of one client what became of their operations: in order, on a thread on which callbacks may block. Where one does,
- * another thread goes on with the rest after a moment.
+ * Completes the futures of one client's operations in order, on a thread where callbacks may block. If a callback
+ * blocks, another thread soon takes over the rest.
  */
 final class Completions {
-    /** How long a callback may block before another thread goes on. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** The time that a callback may block before another thread takes over. */
+    private static final long BLOCKED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final GroupAccess group;
-    private final Room room;
+    private final MemoryBudget budget;
     private final ArrayDeque<Outcomes> waiting = new ArrayDeque<>();
     private boolean running;
     private @Nullable AtomicInteger seen;
     private int seenNext;
     private boolean watched;
 
-    /** Whose turn it is: a thread that was relieved takes no further one. */
+    /** The number of the thread that may complete futures. A thread that was relieved completes no more. */
     private volatile long turn;
 
-    /** @param room that operations have taken */
-    Completions(GroupAccess group, Room room) {
+    /**
+     * @param budget the memory budget that the operations were charged to
+     */
+    Completions(GroupAccess group, MemoryBudget budget) {
         this.group = group;
-        this.room = room;
+        this.budget = budget;
     }
 
     /** The outcomes of one envelope. A thread that relieves another one continues at {@code next}. */
@@ -55,7 +57,7 @@ final class Completions {
         complete(
                 answered.callers(),
                 resultBytes,
-                (future, i) -> tell(
+                (future, i) -> settle(
                         future,
                         following(answered.first(), i),
                         answered.replies().get(i)));
@@ -86,7 +88,7 @@ final class Completions {
 
     static CompletableFuture<Reply> completed(OperationId operation, Reply reply) {
         CompletableFuture<Reply> future = new CompletableFuture<>();
-        tell(future, operation, reply);
+        settle(future, operation, reply);
         return future;
     }
 
@@ -94,8 +96,8 @@ final class Completions {
         return new OperationId(first.client(), first.instance(), first.number() + index);
     }
 
-    /** What an operation came to, or that nobody knows any more. */
-    private static void tell(CompletableFuture<Reply> waiting, OperationId operation, Reply reply) {
+    /** Completes the future with the reply, or fails it if the group has forgotten the result. */
+    private static void settle(CompletableFuture<Reply> waiting, OperationId operation, Reply reply) {
         if (reply.is(CoreStatus.EXPIRED)) {
             waiting.completeExceptionally(IndeterminateOutcomeException.forgotten(operation));
         } else if (reply.is(CoreStatus.RESULT_FORGOTTEN)) {
@@ -105,14 +107,17 @@ final class Completions {
         }
     }
 
-    /** An envelope's operations and results take room until its callbacks begin, so slow callbacks slow the program. */
+    /**
+     * An envelope's operations and results stay charged to the budget until its callbacks begin, so slow callbacks slow
+     * the program.
+     */
     private void complete(List<Awaited> callers, long resultBytes, ObjIntConsumer<CompletableFuture<Reply>> outcome) {
         long bytes = resultBytes;
         boolean hasCallbacks = false;
         for (int i = 0; i < callers.size(); i++) {
             Awaited caller = callers.get(i);
             if (caller.blocking()) {
-                room.give(caller.bytes());
+                budget.give(caller.bytes());
                 outcome.accept(caller.reply(), i);
             } else {
                 bytes += caller.bytes();
@@ -120,7 +125,7 @@ final class Completions {
             }
         }
         if (hasCallbacks) {
-            room.grow(resultBytes);
+            budget.grow(resultBytes);
             add(new Outcomes(callers, bytes, outcome, new AtomicInteger()));
         }
     }
@@ -149,11 +154,11 @@ final class Completions {
 
     private void watch() {
         watched = true;
-        group.later(this::look, LOOK_NANOS);
+        group.later(this::checkProgress, BLOCKED_NANOS_MAX);
     }
 
-    /** Relieves a thread that has not moved since the last look. */
-    private void look() {
+    /** Relieves a thread that has made no progress since the last check. */
+    private void checkProgress() {
         boolean isStuck;
         synchronized (this) {
             AtomicInteger first = waiting.isEmpty() ? null : waiting.element().next();
@@ -179,7 +184,7 @@ final class Completions {
                     break;
                 }
                 if (i == 0) {
-                    room.give(envelope.bytes());
+                    budget.give(envelope.bytes());
                 }
                 envelope.outcome().accept(envelope.callers().get(i).reply(), i);
             }
@@ -200,13 +205,13 @@ final class Completions {
     }
 
     /**
-     * Who waits for an operation.
+     * The caller of an operation.
      *
-     * @param bytes what the operation takes of its group's {@link Room}
-     * @param blocking whether a thread waits, so that the future has no callbacks and can be completed by anybody
+     * @param bytes the operation's charge to its group's {@link MemoryBudget}
+     * @param blocking whether a thread waits. The future then has no callbacks, so any thread may complete it
      */
     record Awaited(CompletableFuture<Reply> reply, long bytes, boolean blocking) {
-        /** What an operation takes in memory beside its payload, rounded up: its future and some callbacks among it. */
+        /** The memory of an operation beside its payload, rounded up. It includes the future and a few callbacks. */
         private static final long OVERHEAD_BYTES = 256;
 
         static Awaited of(RequestedOperation operation, boolean blocking) {

@@ -10,19 +10,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes what one replica's services threw: a line each, with message and stack, and not more than a log can take. What all replicas of a
- * process meet alike is written by the first.
+ * Logs the exceptions of one replica's services with their stack traces, at a limited rate. If several replicas of a
+ * process meet the same failure, only the first one logs it.
  */
 public final class FailureLog {
     public static final Logger LOG = LoggerFactory.getLogger(FailureLog.class);
 
-    private record Met(Digest group, String service, String during, Class<?> thrown) {}
+    private record FailureKey(Digest group, String service, String during, Class<?> thrown) {}
 
     /** The first replica of this process that met each of the latest failures. */
-    private static final Cache<Met, Integer> FIRST =
+    private static final Cache<FailureKey, Integer> FIRST =
             CacheBuilder.newBuilder().maximumSize(1_000).build();
 
-    /** Written at once; each further line has to wait its turn. */
+    /** The number of lines that may be written at once. Further lines are rate-limited. */
     private static final int BURST = 10;
 
     private static final long NANOS_PER_LINE = TimeUnit.SECONDS.toNanos(10);
@@ -41,9 +41,9 @@ public final class FailureLog {
     }
 
     /**
-     * Writes as many of them as it may; returns how many.
+     * Logs as many failures as the rate limit allows, and returns their number.
      *
-     * @param nowNanos by a clock that never goes back
+     * @param nowNanos the time on a monotonic clock
      */
     public synchronized int write(List<ServiceFailure> failures, long nowNanos) {
         int written = 0;
@@ -54,7 +54,7 @@ public final class FailureLog {
             if (mayWrite(nowNanos)) {
                 String others = leftOut == 0 ? "" : " (" + leftOut + " failures before it are not logged)";
                 log.error(
-                        "replica {}: service {} failed at {}: a bug in it{}",
+                        "replica {}: service {} failed at {}: fix this bug in the service{}",
                         replica,
                         failure.service(),
                         failure.during(),
@@ -70,9 +70,9 @@ public final class FailureLog {
     }
 
     private boolean isFirst(ServiceFailure failure) {
-        Met met = new Met(
+        FailureKey key = new FailureKey(
                 group, failure.service(), failure.during(), failure.thrown().getClass());
-        Integer first = FIRST.asMap().putIfAbsent(met, replica);
+        Integer first = FIRST.asMap().putIfAbsent(key, replica);
         return first == null || first == replica;
     }
 

@@ -20,7 +20,10 @@ import org.kingcobra.bft.model.Decoded;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The faults that a client has met; the first ones of each kind and replica, since one is enough to act on. */
+/**
+ * The faults that a client has found. It keeps only the first few of each kind and replica, because one is enough to
+ * act on.
+ */
 final class FaultLog {
     private static final Logger LOG = LoggerFactory.getLogger(FaultLog.class);
     static final int FAULTS_OF_A_KIND_MAX = 100;
@@ -82,7 +85,7 @@ final class FaultLog {
     void judge(int replica, SignedReply reply) {
         if (count(replica, Kind.SIGNED_NONSENSE) + count(replica, Kind.ANSWERED_SOMETHING_ELSE)
                 >= FAULTS_OF_A_KIND_MAX) {
-            return; // what it goes on to send costs no signature check
+            return; // Its further replies cost no signature check.
         }
         boolean isNonsense = SignedReplies.signerOfNonsense(
                         reply, group.genesis().groupId(), group.configurations().newest(), this::isSigned)
@@ -104,7 +107,10 @@ final class FaultLog {
         Decoded<Verified> checked = SignedReplies.verifyAnswer(
                 reply, group.genesis().groupId(), group.configurations().newest(), this::isSigned);
         if (checked instanceof Decoded.Invalid<Verified> invalid && unsigned.incrementAndGet() == 1) {
-            LOG.warn("{} drops answers that no replica has signed; of the first: {}", client, invalid.reason());
+            LOG.warn(
+                    "{} drops answers that no replica has signed. The reason for the first one: {}",
+                    client,
+                    invalid.reason());
         }
         return checked;
     }
@@ -130,7 +136,7 @@ final class FaultLog {
         }
     }
 
-    /** How many answers were dropped since no replica has signed them. */
+    /** The number of answers that were dropped because no replica had signed them. */
     long unsigned() {
         return unsigned.get();
     }

@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 
-/** What a client needs of its group. */
+/** The services that a client needs from its group. */
 public interface GroupAccess {
     Genesis genesis();
 
@@ -26,7 +26,9 @@ public interface GroupAccess {
     /** The largest payload that an envelope of this group can carry. */
     HeapShares.PayloadLimit payloadLimit();
 
-    /** The number with which a client goes on that has nothing on its way, also one that the group has forgotten. */
+    /**
+     * An operation number at which a client with nothing in flight can continue, even if the group has forgotten it.
+     */
     long freshOperation();
 
     /** Hands an envelope to one replica; does not wait. */
@@ -51,16 +53,16 @@ public interface GroupAccess {
 
     SignatureCheck signatures();
 
-    /** Where clients work off what they hear. */
+    /** The executor on which clients process the replicas' messages. */
     Executor workers();
 
-    /** Where clients complete futures, whose callbacks may block. */
+    /** The executor on which clients complete futures. Their callbacks may block. */
     Executor callbacks();
 
     /** Where clients call listeners, which may block. */
     Executor listeners();
 
-    /** What one client may keep of envelopes that were answered or given up. */
+    /** One client's memory limit for envelopes that were answered or have timed out. */
     long pastBytesMax();
 
     /** What one subscription may keep of events that wait for a listener, and as much of those that wait for copies. */
@@ -86,7 +88,7 @@ public interface GroupAccess {
     /** What replicas have proved of each other. */
     List<ReplicaFault> reported();
 
-    /** Where a replica's signed answers go. Called on the replica's thread: must not block. */
+    /** Receives a replica's signed answers. It is called on the replica's thread, and must not block. */
     @FunctionalInterface
     interface ReplySink {
         void receive(int replica, SignedReply reply);

@@ -47,7 +47,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.runtime.Completions.Awaited;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -76,7 +76,7 @@ public final class GroupClient implements Client, ReplySink {
     private final GroupAccess group;
     private final ClientOptions options;
     private final Identity identity;
-    private final Room room;
+    private final MemoryBudget budget;
     private final Completions completions;
 
     private final ClientCore<Awaited> core;
@@ -100,11 +100,11 @@ public final class GroupClient implements Client, ReplySink {
     private boolean lingering;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Why it sends nothing any more. */
+    /** The reason why it sends nothing more; null while it is open. */
     private @Nullable Supplier<ClientException> end;
 
     /**
-     * Under which ids a client's operations travel.
+     * The ids of a client's operations.
      *
      * @param instance the id of its {@link ClientInstance}
      * @param firstNumber higher than any operation number that this instance has used in this group
@@ -122,15 +122,16 @@ public final class GroupClient implements Client, ReplySink {
     /**
      * A client that sends nothing until it is {@link #connected}.
      *
-     * @param room for operations that are not answered
+     * @param budget the memory budget for unanswered operations
      */
-    public GroupClient(GroupAccess group, ClientOptions options, Identity identity, Room room, Numbering numbering) {
+    public GroupClient(
+            GroupAccess group, ClientOptions options, Identity identity, MemoryBudget budget, Numbering numbering) {
         this.group = group;
         this.options = options;
         this.identity = identity;
-        this.room = room;
+        this.budget = budget;
 
-        this.completions = new Completions(group, room);
+        this.completions = new Completions(group, budget);
         this.faults = new FaultLog(identity.id(), group, this::accuse);
         this.core = new ClientCore<>(new Io(), settings(), identity, numbering.instance(), numbering.firstNumber());
         this.mailbox = MoreExecutors.newSequentialExecutor(group.workers());
@@ -187,8 +188,8 @@ public final class GroupClient implements Client, ReplySink {
         }
 
         @Override
-        public Awaited successor(Awaited caller, boolean isOnItsWay) {
-            return new Awaited(new CompletableFuture<>(), isOnItsWay ? caller.bytes() : 0, false);
+        public Awaited successor(Awaited caller, boolean isInFlight) {
+            return new Awaited(new CompletableFuture<>(), isInFlight ? caller.bytes() : 0, false);
         }
 
         @Override
@@ -378,10 +379,10 @@ public final class GroupClient implements Client, ReplySink {
 
     private void start(RequestedOperation operation, Mode mode, Awaited caller) {
         group.payloadLimit().check(operation.payload());
-        room.takeInTime(caller.bytes(), options.timeoutMillis());
+        budget.takeInTime(caller.bytes(), options.timeoutMillis());
         act(() -> {
             if (end != null) {
-                room.give(caller.bytes());
+                budget.give(caller.bytes());
                 throw end.get();
             } else if (!isConnected) {
                 unsent.put(caller, new Unsent(operation, mode, nowMicros()));
@@ -453,7 +454,7 @@ public final class GroupClient implements Client, ReplySink {
         }
     }
 
-    /** Waits for the reply as any call does, and then at most so long for the signatures of a quorum. */
+    /** Waits for the reply as any call does, and then at most {@code waitMillis} for the signatures of a quorum. */
     private Receipt<ByteString> gather(RequestedOperation operation, long waitMillis) {
         Awaited caller = Awaited.of(operation, /* blocking= */ true);
         CompletableFuture<Optional<ClientEffect.Attested<Awaited>>> gathered = new CompletableFuture<>();
@@ -506,7 +507,7 @@ public final class GroupClient implements Client, ReplySink {
 
     private Reply call(RequestedOperation requested, Mode mode, Awaited operation) {
         if (Thread.currentThread().isInterrupted()) {
-            throw new NotSentException("the thread was interrupted before");
+            throw new NotSentException("the thread was interrupted before the operation was sent");
         }
         start(requested, mode, operation);
         try {
@@ -517,11 +518,14 @@ public final class GroupClient implements Client, ReplySink {
         }
     }
 
-    /** Nobody waits for the operation any more: says what may be concluded, unless it was answered at this moment. */
+    /**
+     * Stops waiting for an operation. Throws an exception that says whether it was sent, unless the reply has just
+     * arrived.
+     */
     private Reply abandon(Awaited caller) {
         Optional<OperationId> operation = actAndGet(() -> {
             if (unsent.remove(caller) != null || core.withdraw(caller)) {
-                room.give(caller.bytes());
+                budget.give(caller.bytes());
                 throw new NotSentException("interrupted before the operation left for ordering");
             }
             return core.abandon(caller);
@@ -529,7 +533,7 @@ public final class GroupClient implements Client, ReplySink {
         if (operation.isPresent()) {
             throw IndeterminateOutcomeException.interrupted(operation.get());
         }
-        return caller.reply().join(); // it is being completed
+        return caller.reply().join(); // Another thread is completing it.
     }
 
     @Override
@@ -573,7 +577,10 @@ public final class GroupClient implements Client, ReplySink {
         mailbox.execute(task);
     }
 
-    /** Resends and gives up what is due. Returns whether it still awaits anything. Called by the group's timer. */
+    /**
+     * Resends and times out the envelopes that are due. Returns whether it still awaits anything. Called by the group's
+     * timer.
+     */
     boolean onTimer(long nowNanos) {
         act(() -> core.tick(TimeUnit.NANOSECONDS.toMicros(nowNanos)));
         return actAndGet(core::nextWakeMicros) != Long.MAX_VALUE;
@@ -610,12 +617,12 @@ public final class GroupClient implements Client, ReplySink {
         faults.close();
     }
 
-    /** As {@link #end}, after what replicas have said so far: some of it may be the last answers. */
+    /** As {@link #end}, after the replicas' queued messages, which may hold the last answers. */
     public void endSoon(Supplier<ClientException> reason) {
         mailbox.execute(() -> end(reason));
     }
 
-    /** Sends nothing any more, and tells everybody who waits why. */
+    /** Stops sending, and fails all waiting callers with the reason. */
     private void end(Supplier<ClientException> reason) {
         List<Awaited> unanswered = actAndGet(() -> {
             end = reason;

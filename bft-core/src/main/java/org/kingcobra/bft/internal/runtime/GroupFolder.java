@@ -44,16 +44,16 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * What makes a group the same again when it is started from its folder: {@code genesis} holds the nonce and the replicas' public keys,
- * {@code replica-N.p12} the private ones, and {@code replica-N} is each replica's own.
+ * The folder from which an embedded group restarts. {@code genesis} holds the nonce and the replicas' public keys,
+ * {@code replica-N.p12} holds a private key, and {@code replica-N} is a replica's own folder.
  *
- * <p>{@code genesis} is written last. So where it is missing no replica was ever started, and the folder is set up anew.
+ * <p>{@code genesis} is written last. If it is missing, no replica has ever started, and the folder is set up again.
  */
 public record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static final String GENESIS = "genesis";
     private static final String RULES = "rules";
 
-    /** The files are protected by who may read them: whoever starts the group must be able to without being asked. */
+    /** File permissions protect the keys, because the group must start without a prompt for a password. */
     private static final char[] PASSWORD = "kingcobra".toCharArray();
 
     public GroupFolder {
@@ -69,9 +69,9 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     }
 
     /**
-     * The group that lives in the folder.
+     * Opens the group in the folder.
      *
-     * @param ifNew what it is to be if the folder holds none
+     * @param ifNew the genesis to use if the folder holds none
      * @throws GroupStartException if the folder cannot be read or written, or holds a group of another size
      */
     public static GroupFolder open(Path folder, Genesis ifNew, List<Identity> identitiesIfNew, GroupOptions options) {
@@ -94,10 +94,11 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     }
 
     /**
-     * A group takes in replicas that have lost their votes, if enough others have not. This is checked before any replica
-     * starts, so a refusal changes no file.
+     * Checks that at most f replicas have lost their votes. It runs before any replica starts, so a refusal changes no
+     * file.
      *
-     * @return why each replica distrusts files that look intact: another's log holds a vote that its own lacks
+     * @return the reason for each replica that must distrust intact files, because another replica's log holds a vote
+     *     that its own lacks
      * @throws GroupStartException if more than f have lost votes
      */
     public Map<Integer, String> checkVotes(Durability durability) {
@@ -262,7 +263,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             throws IOException, KeyFileException {
         for (int replicaId = 0; replicaId < identities.size(); replicaId++) {
             Path key = key(folder, replicaId);
-            Files.deleteIfExists(key); // of a set-up that did not end
+            Files.deleteIfExists(key); // An interrupted set-up may have left it.
             KeyFiles.write(key, identities.get(replicaId), PASSWORD);
             try (FileChannel written = FileChannel.open(key, StandardOpenOption.WRITE)) {
                 written.force(true);
@@ -282,7 +283,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         }
     }
 
-    /** Returns when it is on disk. */
+    /** Performs the write, and returns when the data is on disk. */
     public static void write(Path folder, FileStorage files, java.util.function.Supplier<Storage.Outcome> write)
             throws IOException {
         CompletableFuture<Boolean> synced = new CompletableFuture<>();
@@ -291,14 +292,17 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         try {
             synced.join();
         } catch (CompletionException e) {
-            throw new IOException("expected to write to " + folder + ": " + e.getCause(), e);
+            throw new IOException("cannot write to " + folder + ": " + e.getCause(), e);
         }
         if (outcome != Storage.Outcome.WRITTEN) {
-            throw new IOException("expected room for a group in " + folder + ": " + outcome);
+            throw new IOException(
+                    "cannot write the group's files in " + folder + " (" + outcome + "): free disk space");
         }
     }
 
-    /** A line each for the nonce, the replicas, and the group's id, by which a whole file is told from part of one. */
+    /**
+     * One line each for the nonce, every replica's key, and the group id. The id shows whether the file is complete.
+     */
     private static ByteString encode(Genesis genesis) {
         StringBuilder lines = new StringBuilder(hex(genesis.nonce()));
         genesis.replicas().forEach(replica -> lines.append(hex(replica.key())));
@@ -329,7 +333,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                 return genesis;
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            // the same as a genesis of which part is missing
+            // This is reported as an incomplete genesis below.
         }
         throw new GroupStartException("expected the genesis of a group in " + folder.resolve(GENESIS)
                 + ", found something else: restore the file, or choose another folder");

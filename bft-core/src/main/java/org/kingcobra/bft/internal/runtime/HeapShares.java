@@ -9,13 +9,13 @@ import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * What an embedded group may take of the heap for things that are not replicated state. One Java machine holds all replicas, and a byte
- * on its way is in memory some thirty times: signed, sent, pooled, proposed and decided at each of them.
+ * The shares of the heap that an embedded group may use for data other than replicated state. One JVM holds all
+ * replicas, so a byte in flight has about thirty copies: each replica receives, pools, proposes and decides it.
  *
- * @param heapBytes the most that the Java machine will use
+ * @param heapBytes the JVM's maximum heap
  */
 public record HeapShares(long heapBytes, int replicas) {
-    /** What a group takes before its first operation, and some room for the collector. */
+    /** The memory of a group before its first operation, with headroom for the garbage collector. */
     private static final long BASE_BYTES = 48L << 20;
 
     private static final long PAYLOAD_BYTES_MIN = 64L << 10;
@@ -36,24 +36,24 @@ public record HeapShares(long heapBytes, int replicas) {
         return new HeapShares(Runtime.getRuntime().maxMemory(), replicas);
     }
 
-    /** What an envelope of this size can carry; less where the heap cannot hold all copies of it. */
+    /** The largest payload of an envelope of this size. It is smaller if the heap cannot hold all copies. */
     PayloadLimit payload(int envelopeBytesMax) {
         int carried = envelopeBytesMax - Limits.ENVELOPE_OVERHEAD_BYTES;
         long affordable = Math.max(PAYLOAD_BYTES_MIN, (heapBytes - BASE_BYTES) / 12 / replicas);
         return carried <= affordable
-                ? new PayloadLimit(carried, "an envelope of this group carries no more")
+                ? new PayloadLimit(carried, "that is this group's limit for an envelope")
                 : new PayloadLimit(
                         (int) affordable,
                         "a Java heap of " + (heapBytes >> 20) + " MB is too small for the copies that " + replicas
-                                + " replicas make of more; start Java with a larger -Xmx");
+                                + " replicas make of a larger one; start Java with a larger -Xmx");
     }
 
-    /** Operations that were submitted and are not answered, of all clients together. */
+    /** The bytes for the unanswered operations of all clients together. */
     public long operations() {
         return heapBytes / 32 / replicas;
     }
 
-    /** Verified envelopes that are not ordered yet, at one replica. */
+    /** The bytes for one replica's verified envelopes that are not ordered yet. */
     public long verified() {
         return heapBytes / 16 / replicas;
     }
@@ -63,7 +63,7 @@ public record HeapShares(long heapBytes, int replicas) {
         return Math.max(BASE_BYTES, heapBytes / 8);
     }
 
-    /** Envelopes that were answered or given up, of one client of so many. */
+    /** The bytes for one client's answered and timed-out envelopes, given the number of clients. */
     public long past(int clients) {
         return heapBytes / 32 / Math.max(1, clients);
     }
@@ -74,33 +74,32 @@ public record HeapShares(long heapBytes, int replicas) {
     }
 
     /**
-     * How many bytes the unanswered operations of a group's clients may take together. Where there is no room a caller waits, first come
-     * first served. What is larger than the whole goes alone.
+     * A memory budget for the unanswered operations of a group's clients. While it is exhausted, callers wait in order
+     * of arrival. An operation that exceeds the whole budget is admitted alone.
      */
-    public static final class Room {
+    public static final class MemoryBudget {
         private final long capacity;
         private final ArrayDeque<Object> waiting = new ArrayDeque<>();
         private long taken;
 
-        public Room(long capacity) {
+        public MemoryBudget(long capacity) {
             this.capacity = capacity;
         }
 
-        /** Takes the bytes for an operation that is to be sent, or says why it is not. */
+        /** Takes the bytes for a new operation, or throws a {@link NotSentException}. */
         void takeInTime(long bytes, int timeoutMillis) {
             try {
                 if (!take(bytes, TimeUnit.MILLISECONDS.toNanos(timeoutMillis))) {
-                    throw new NotSentException(
-                            "unanswered operations of this group's clients left no room for " + timeoutMillis + " ms");
+                    throw new NotSentException("unanswered operations have filled the clients' memory budget for "
+                            + timeoutMillis + " ms: send less, or retry later");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new NotSentException(
-                        "interrupted while unanswered operations of this group's clients left no room");
+                throw new NotSentException("interrupted while waiting for the clients' memory budget");
             }
         }
 
-        /** Takes the bytes as soon as there is room for them; false if there was none in time. */
+        /** Takes the bytes as soon as they are free. Returns false on a timeout. */
         synchronized boolean take(long bytes, long timeoutNanos) throws InterruptedException {
             if (waiting.isEmpty() && fits(bytes)) {
                 taken += bytes;
@@ -122,7 +121,7 @@ public record HeapShares(long heapBytes, int replicas) {
                 return true;
             } finally {
                 waiting.remove(ticket);
-                notifyAll(); // the next one may fit as well
+                notifyAll(); // The next caller may fit as well.
             }
         }
 
@@ -130,7 +129,7 @@ public record HeapShares(long heapBytes, int replicas) {
             return taken <= 0 || taken + bytes <= capacity;
         }
 
-        /** Takes more for what is there already, whether or not there is room; others wait the longer. */
+        /** Charges bytes that are in memory already, even beyond the capacity. Other callers then wait longer. */
         synchronized void grow(long bytes) {
             taken += bytes;
         }

@@ -16,22 +16,22 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * The inputs of one replica's thread. Each peer has a queue of its own, and so have the clients together. An input without
- * room in its queue is dropped: replicas repeat their messages, and clients get BUSY.
+ * The inputs of one replica's thread. Each peer has a queue of its own, and so have the clients together. An input is
+ * dropped if its queue is full: replicas repeat their messages, and clients get BUSY.
  *
- * <p>A turn takes a bounded share of each queue, so a peer's message overtakes the backlog of every other sender. Within
- * a turn the order of arrival stays. So a proposal by digests still follows the requests that it names.
+ * <p>A turn takes a bounded share of each queue, so a peer's message overtakes the backlog of every other sender.
+ * Within a turn the order of arrival stays. So a proposal by digests still follows the requests that it names.
  */
 public final class Inbox {
-    /** Something that is to happen to a replica. */
+    /** An input for a replica's thread. */
     public sealed interface Input {
-        /** Its queue: a peer's seat, {@link #CLIENTS} or {@link #OWN}. */
+        /** Its queue: a peer's replica id, {@link #CLIENTS} or {@link #OWN}. */
         int from();
 
-        /** Runs after the earlier inputs of its queue. It always finds room. */
+        /** Runs after the earlier inputs of its queue. It is never dropped. */
         record Task(int from, Runnable action) implements Input {}
 
-        /** Another replica can be reached anew. */
+        /** The link to another replica has opened. */
         record Link(int from) implements Input {}
 
         /** The link to another replica has closed. */
@@ -40,16 +40,18 @@ public final class Inbox {
         /**
          * A message of another replica, encoded.
          *
-         * @param key that its link has authenticated; empty within one process
+         * @param key the key that its link has authenticated; empty within one process
          */
         record Frame(int from, Optional<ClientId> key, Links.Topic topic, ByteString bytes) implements Input {
-            /** Whether its sender has lost the seat while it waited. It must not count for the successor. */
+            /**
+             * Whether its sender has lost its replica id while the frame waited. It must not count for the successor.
+             */
             boolean isStale(Map<Integer, ClientId> peers) {
                 return key.isPresent() && !key.get().equals(peers.get(from));
             }
         }
 
-        /** An envelope, or what a client sends in place of one. */
+        /** A client's envelope. The bytes are not checked yet. */
         record Request(int from, ByteString bytes, Sender sender) implements Input {
             /** From a client in this process. */
             public Request(ByteString bytes) {
@@ -98,7 +100,7 @@ public final class Inbox {
         long usedBytes;
     }
 
-    /** What an input takes in memory beside its bytes, rounded up. */
+    /** The memory of an input beside its bytes, rounded up. */
     private static final int OVERHEAD_BYTES = 128;
 
     private final long bytesMax;
@@ -109,12 +111,14 @@ public final class Inbox {
     private int size;
     private boolean isParked;
 
-    /** @param bytesMax room for each peer, and for all clients. The last input may exceed it */
+    /**
+     * @param bytesMax the capacity of each peer's queue, and of the clients' queue. The last input may exceed it
+     */
     Inbox(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /** Whether there was room. */
+    /** Returns false if the input's queue is full. */
     boolean put(Input input) {
         lock.lock();
         try {

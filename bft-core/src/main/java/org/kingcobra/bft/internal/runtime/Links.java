@@ -11,11 +11,11 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.FormatVersion;
 
 /**
- * How a replica's messages travel. A test wraps an embedded group's links to put faults between: it loses, delays or changes what
- * passes ({@link GroupLauncher}). Called on the threads of replicas and clients: must not block.
+ * Carries a replica's messages. A test wraps an embedded group's links to lose, delay or change messages
+ * ({@link GroupLauncher}). The methods run on the threads of replicas and clients, and must not block.
  */
 public interface Links {
-    /** What a message between replicas is about. */
+    /** The protocol to which a message between replicas belongs. */
     enum Topic {
         /** An encoded {@link org.kingcobra.bft.internal.message.Message}. */
         ORDER,
@@ -35,10 +35,10 @@ public interface Links {
     /** A message of one replica to another. */
     void send(int from, int to, Topic topic, ByteString message);
 
-    /** What a client, or a replica as its own client, sends to one replica. */
+    /** A request to one replica, from a client or from a replica's own client. */
     void request(int to, ByteString envelope);
 
-    /** What a replica answers, or tells a subscriber. */
+    /** A replica's signed reply to a client, or its event for a subscriber. */
     default void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
         client.accept(reply);
     }
@@ -53,9 +53,9 @@ public interface Links {
         return FormatVersion.NEWEST;
     }
 
-    /** As {@code ReplicaIo.configured}, for the replica in this seat. */
+    /** As {@code ReplicaIo.configured}, for the replica with this id. */
     default void configured(int replicaId, ConfigurationChain chain, SortedMap<Integer, Member> peers) {}
 
-    /** The replica in this seat has left the group. */
+    /** The replica with this id has left the group. */
     default void retired(int replicaId) {}
 }

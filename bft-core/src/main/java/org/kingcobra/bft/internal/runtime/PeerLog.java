@@ -18,7 +18,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one replica has against its peers: proofs, and reasons for refused messages. No peer can flood the log. */
+/**
+ * One replica's record of its peers' misbehaviour: proofs, and reasons for refused messages. No peer can flood the log.
+ */
 public final class PeerLog {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
     private static final String REFUSED = "replica {} refused a message of replica {}: {}";
@@ -67,7 +69,7 @@ public final class PeerLog {
         return new ReplicaFault(BatchValidation.kindOf(evidence), evidence.accused(), encoded);
     }
 
-    /** The key that one of these proofs is against. Its seat may have had several. */
+    /** The key that one of these proofs is against. Its replica id may have had several keys. */
     public static Optional<ClientId> accused(ReplicaFault proof, ConfigurationChain chain) {
         return MessageCodec.decodeEvidence(proof.evidence()).flatMap(evidence -> evidence.accusedKey(chain));
     }

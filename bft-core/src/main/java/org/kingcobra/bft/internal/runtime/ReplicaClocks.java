@@ -34,7 +34,7 @@ public final class ReplicaClocks {
 
     private static final long JUMP_MICROS_MAX = TimeUnit.DAYS.toMicros(EngineSettings.CLOCK_JUMP_DAYS_MAX);
 
-    /** A clock that is further behind agreed time is worth a warning. */
+    /** A clock that is further behind agreed time causes a warning. */
     private static final long BEHIND_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
 
     private enum Standing {
@@ -63,8 +63,8 @@ public final class ReplicaClocks {
     }
 
     /**
-     * Tells the time once a period while there is work, and every so many periods while there is none; not while earlier readings are
-     * under way. The group may be closing or stopping at the same time: then nobody is left whom it concerns.
+     * Reports the clocks once a period under load, and every {@link #IDLE_PERIODS} periods otherwise. It reports
+     * nothing while earlier readings are in flight, or if the group is closing.
      */
     public void onTimer(long nowNanos) {
         boolean isUnderWay = !lastReport.stream().allMatch(CompletableFuture::isDone);
@@ -98,7 +98,7 @@ public final class ReplicaClocks {
         try {
             lastReport = reportNow();
         } catch (GroupClosedException | GroupStoppedException e) {
-            LOG.debug("the group ended while its replicas were to tell the time");
+            LOG.debug("the group ended before its replicas could report their clocks");
         }
     }
 

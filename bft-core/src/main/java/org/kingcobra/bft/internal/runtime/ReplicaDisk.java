@@ -32,9 +32,11 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.state.ArchiveStore;
 
-/** Where one replica keeps what outlives its crashes: in its folder, or in memory. Open from one start to the next stop. */
+/**
+ * One replica's storage, which outlasts its crashes: a folder, or memory. It is open from one start to the next stop.
+ */
 public final class ReplicaDisk {
-    /** What the replica writes, and the newest format that it reads. */
+    /** The format that the replica writes, which is also the newest that it reads. */
     public final FormatVersion format;
 
     private final Optional<Path> folder;
@@ -43,7 +45,7 @@ public final class ReplicaDisk {
     private final MemoryStorage memory = new MemoryStorage();
     private volatile Optional<FileStorage> files = Optional.empty();
 
-    /** Why its next start must set the files aside although they look intact. */
+    /** The reason why its next start must set the files aside although they look intact. */
     private volatile Optional<String> distrust = Optional.empty();
 
     ReplicaDisk(Optional<GroupOptions.Folder> own, FormatVersion format) {
@@ -55,23 +57,24 @@ public final class ReplicaDisk {
     }
 
     /**
-     * With what the replica starts, by its files.
+     * Reads the replica's files, and returns the state to start from.
      *
-     * @throws GroupStartException if the device fails or has no room, or somebody else uses the folder
+     * @throws GroupStartException if the device fails or is full, or another process uses the folder
      */
-    Boot start(ReplicaConfig parts) {
-        Membership membership = parts.replica().membership();
-        ByteString owner = new LogOwner(membership.group(), parts.replica().replicaId(), membership.history()).encode();
+    Boot start(ReplicaConfig config) {
+        Membership membership = config.replica().membership();
+        ByteString owner =
+                new LogOwner(membership.group(), config.replica().replicaId(), membership.history()).encode();
         LogSettings log =
                 new LogSettings(owner, new SecureRandom().nextLong(), LogSettings.SEGMENT_BYTES).writing(format);
         Digest nonce = new Digest(Identities.nonce());
         Optional<Boot> boot = distrust.isPresent()
-                ? Boot.amnesiac(open(), log, durability, parts, new Boot.Amnesia(nonce, distrust.get()))
-                : Boot.from(open(), log, durability, parts, nonce);
+                ? Boot.amnesiac(open(), log, durability, config, new Boot.Amnesia(nonce, distrust.get()))
+                : Boot.from(open(), log, durability, config, nonce);
         distrust = distrust.filter(reason -> boot.isEmpty());
         return boot.orElseThrow(() -> new GroupStartException(
                 "the disk of " + folder.map(Path::toString).orElse("the replica")
-                        + " is full: make room, and start the replica again"));
+                        + " is full: free disk space, and start the replica again"));
     }
 
     /** The reason for distrust if a certificate holds a vote of this replica that its files lack. */
@@ -112,7 +115,7 @@ public final class ReplicaDisk {
         if (folder.isEmpty()) {
             return memory;
         }
-        close(); // a start that has failed left it open
+        close(); // A failed start may have left it open.
         try {
             FileStorage opened = FileStorage.open(folder.get());
             files = Optional.of(opened);
@@ -131,7 +134,9 @@ public final class ReplicaDisk {
         files.ifPresent(FileStorage::close);
     }
 
-    /** Files that are gone when the process ends: of a replica without a folder. It survives a crash of the replica alone. */
+    /**
+     * The storage of a replica without a folder. It survives a crash of the replica, but not the end of the process.
+     */
     static final class MemoryStorage implements Storage {
         private final TreeMap<String, ByteString> files = new TreeMap<>();
         private final TreeMap<String, ByteString> archived = new TreeMap<>();

@@ -28,8 +28,11 @@ import org.kingcobra.bft.model.GroupSize;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts what passes the replica's loop, and derives its health. The loop's thread writes; any thread reads. */
-@SuppressWarnings("EnumOrdinal") // indexes into arrays that never leave this class
+/**
+ * Counts the messages and batches in the replica's loop, and derives its health. The loop's thread writes; any thread
+ * reads.
+ */
+@SuppressWarnings("EnumOrdinal") // The ordinals index arrays that never leave this class.
 public final class ReplicaMonitor implements ReplicaMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(RunningReplica.class);
     private static final long SAMPLE_MICROS = 100_000;
@@ -41,7 +44,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final int TIMED_BATCHES = 64;
 
-    /** A peer's chain head is compared if it is of one of so many last batches. */
+    /** A peer's chain head is compared if it is of one of this many newest batches. */
     private static final int HEADS_KEPT = 1_024;
 
     /** The digest over all batches up to a sequence, and over their results. */
@@ -53,7 +56,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private final LongSupplier clockMicros;
     private final AtomicLongArray counts = new AtomicLongArray(Count.values().length);
     private final AtomicLongArray levels = new AtomicLongArray(Level.values().length);
-    private final Map<Integer, VoterProgress> seats = new ConcurrentHashMap<>();
+    private final Map<Integer, VoterProgress> progressByReplica = new ConcurrentHashMap<>();
     private final List<MetricsListener> listeners = new CopyOnWriteArrayList<>();
     private final Stopwatches proposed = new Stopwatches();
     private final Stopwatches accepted = new Stopwatches();
@@ -81,7 +84,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         this.clockMicros = clockMicros;
     }
 
-    /** How far a voter has executed, by its own word. */
+    /** How far a voter has executed, according to its own reports. */
     private static final class VoterProgress {
         final AtomicLongArray conduct = new AtomicLongArray(Conduct.values().length);
         long executed;
@@ -93,11 +96,14 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         /** Whether its last chain head that could be compared differed. */
         boolean differs;
 
-        /** It has executed all that the group had at this time. */
+        /** The voter has executed every batch that the group had executed at this time. */
         long levelMicros = NEVER;
 
-        /** Under load a replica is seldom level with the group's present, so it chases a moment of the past. */
-        void chase(long groupSequence, long nowMicros) {
+        /**
+         * Under load a replica is seldom exactly level with the group. So it is compared with the group's sequence of
+         * an earlier moment.
+         */
+        void compareWithGroup(long groupSequence, long nowMicros) {
             if (executed >= Math.min(target, groupSequence)) {
                 levelMicros = executed >= groupSequence ? nowMicros : targetMicros;
                 target = groupSequence;
@@ -106,7 +112,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         }
     }
 
-    /** When a phase began, for the newest sequences. */
+    /** The start times of one phase, for the newest sequences. */
     private final class Stopwatches {
         private final long[] sequences = new long[TIMED_BATCHES];
         private final long[] startMicros = new long[TIMED_BATCHES];
@@ -128,7 +134,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         }
     }
 
-    /** Before the loop's thread starts. */
+    /** Resets the monitor before the loop's thread starts. */
     void starting() {
         health = Health.STARTING;
         isStopped = false;
@@ -136,7 +142,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         completedTerms = 0;
         forgetHeads();
         sampledMicros = NEVER;
-        for (VoterProgress progress : seats.values()) {
+        for (VoterProgress progress : progressByReplica.values()) {
             progress.heardMicros = NEVER;
             progress.levelMicros = NEVER;
             progress.targetMicros = NEVER;
@@ -155,13 +161,13 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         return time;
     }
 
-    /** From any thread. */
+    /** Any thread may call this. */
     void clockRead(long epochMicros, boolean isWithheld) {
         readingMicros = epochMicros;
         isClockWithheld = isWithheld;
     }
 
-    /** From any thread. */
+    /** Any thread may call this. */
     void add(Count count, long amount) {
         counts.addAndGet(count.ordinal(), amount);
     }
@@ -170,11 +176,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         progress(peer).conduct.incrementAndGet(conduct.ordinal());
     }
 
-    /** A seat's record ends with its key. */
+    /** Forgets the record of each replica whose key has changed. */
     void configured(Map<Integer, ClientId> peers) {
         keys.forEach((peer, key) -> {
             if (!key.equals(peers.get(peer))) {
-                seats.remove(peer);
+                progressByReplica.remove(peer);
             }
         });
         keys = Map.copyOf(peers);
@@ -189,10 +195,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     void restored(long sequence) {
         add(Count.STATE_TRANSFERS, 1);
         forgetHeads();
-        LOG.info("replica {} goes on from the state of others after batch {}", replicaId, sequence);
+        LOG.info("replica {} continues from its peers' state after batch {}", replicaId, sequence);
     }
 
-    /** From any thread. The text is a sentence without its subject. */
+    /** Counts and logs a damaged file, from any thread. The text is a sentence without its subject. */
     public void damaged(String what) {
         add(Count.DAMAGED_FILES, 1);
         LOG.warn("replica {} {}", replicaId, what);
@@ -201,7 +207,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     void diverged(long sequence) {
         add(Count.DIVERGENCES, 1);
         LOG.error(
-                "replica {} has another state than the others after batch {}, and takes theirs: a service is not deterministic",
+                "replica {} has diverged from its peers after batch {}, and fetches their state: a service is not deterministic",
                 replicaId,
                 sequence);
     }
@@ -248,22 +254,22 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private void forgetHeads() {
         Arrays.fill(heads, ChainHead.NONE);
         lastHead = ChainHead.NONE;
-        seats.values().forEach(progress -> progress.differs = false);
+        progressByReplica.values().forEach(progress -> progress.differs = false);
     }
 
-    /** Of the last batch that it has executed in this run; from any thread. */
+    /** The chain head of the last batch since the replica's start. Any thread may call this. */
     public ChainHead lastHead() {
         return lastHead;
     }
 
-    /** A peer's own word; from any thread. */
+    /** Records the chain head that a peer claims. Any thread may call this. */
     public void heard(int from, ChainHead head) {
         progress(from).claimedHead = head;
     }
 
-    /** From any thread. */
-    public void setOutnumbered(boolean isSo) {
-        isOutnumbered = isSo;
+    /** Any thread may call this. */
+    public void setOutnumbered(boolean outnumbered) {
+        isOutnumbered = outnumbered;
     }
 
     /** Whether more than f of these voters have another chain head at the same batch. */
@@ -314,7 +320,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         }
     }
 
-    /** After each turn of the loop. It follows the leader each time, and the rest ten times a second at most. */
+    /**
+     * Runs after each turn of the loop. It checks the leader each time, and samples the rest ten times a second at
+     * most.
+     */
     void turned(ReplicaNode node, long nowMicros) {
         node.order().ifPresent(this::followLeader);
         if (nowMicros - sampledMicros < SAMPLE_MICROS) {
@@ -322,9 +331,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         }
         OrderingReplica order = node.order().orElse(null);
         if (order == null && health != Health.DISK_FULL) {
-            LOG.error("replica {} has a full disk, and does not vote: make room, and it goes on by itself", replicaId);
+            LOG.error(
+                    "replica {} has a full disk, and does not vote: free disk space, and it continues by itself",
+                    replicaId);
         } else if (order != null && health == Health.DISK_FULL) {
-            LOG.info("replica {} has room on its disk again", replicaId);
+            LOG.info("replica {} has free disk space again", replicaId);
         }
         if (order == null) {
             sampledMicros = nowMicros;
@@ -395,7 +406,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         VoterProgress self = progress(replicaId);
         Health found = Health.NO_QUORUM;
         if (heard.size() >= size.quorum()) {
-            seats.values().forEach(progress -> progress.chase(groupSequence, nowMicros));
+            progressByReplica.values().forEach(progress -> progress.compareWithGroup(groupSequence, nowMicros));
             found = self.levelMicros >= sinceMicros ? own : Health.LAGGING;
         }
         List<VoterProgress> convicted =
@@ -420,9 +431,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     private VoterProgress progress(int replica) {
-        VoterProgress known = seats.get(replica);
+        VoterProgress known = progressByReplica.get(replica);
         if (known == null) {
-            known = seats.computeIfAbsent(replica, unused -> new VoterProgress());
+            known = progressByReplica.computeIfAbsent(replica, unused -> new VoterProgress());
             if (replica != replicaId) {
                 listeners.forEach(listener -> listener.peerKnown(replica));
             }
@@ -462,13 +473,13 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     @Override
     public long count(int peer, Conduct conduct) {
-        VoterProgress known = seats.get(peer);
+        VoterProgress known = progressByReplica.get(peer);
         return known == null ? 0 : known.conduct.get(conduct.ordinal());
     }
 
     @Override
     public void listen(MetricsListener listener) {
         listeners.add(listener);
-        seats.keySet().stream().filter(peer -> peer != replicaId).forEach(listener::peerKnown);
+        progressByReplica.keySet().stream().filter(peer -> peer != replicaId).forEach(listener::peerKnown);
     }
 }

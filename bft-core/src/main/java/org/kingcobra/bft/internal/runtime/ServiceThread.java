@@ -17,9 +17,10 @@ import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.net.NetworkDriver;
 
 /**
- * Where one replica's services run: on a stack with {@value #STACK_BYTES_PER_BYTE} bytes for each byte of the largest envelope, so that a
- * service can recurse over its input without an overflow. That matters since a stack does not overflow at the same depth everywhere: a
- * compiled call takes a fifth of an interpreted one. Memory is taken as far as the stack is used.
+ * Runs one replica's services on a stack with {@value #STACK_BYTES_PER_BYTE} bytes for each byte of the largest
+ * envelope. So a service can recurse over its input without an overflow. An overflow would not be deterministic,
+ * because a compiled call takes a fifth of the stack of an interpreted one. Only the used part of the stack takes
+ * memory.
  */
 public final class ServiceThread {
     /** A call takes 24 to 124 bytes in the simplest case, twice that where two methods call each other for each byte. */
@@ -30,11 +31,14 @@ public final class ServiceThread {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** One at a time, so that the replicas of one process do not take the memory for it all at once. */
+    /**
+     * The lock that allows one large stack at a time, so that the replicas of one process do not allocate theirs
+     * together.
+     */
     private static final Object LARGE = new Object();
 
     private final int replica;
-    /** Not the engine's, which looks after its threads. */
+    /** The creator's thread group. The engine manages the threads of its own group. */
     private final ThreadGroup group = Thread.currentThread().getThreadGroup();
 
     private final ExecutorService ordinary;
@@ -80,7 +84,9 @@ public final class ServiceThread {
         return result(task);
     }
 
-    /** Runs what executes a batch and waits for it; throws what it throws. Nothing once this is closed. */
+    /**
+     * Runs a batch's execution and waits for it, and rethrows its exception. The result is empty once this is closed.
+     */
     public <T> Optional<T> call(DecidedBatch batch, Supplier<T> execution) {
         int largest = largestEnvelope(batch);
         FutureTask<T> task = new FutureTask<>(execution::get);

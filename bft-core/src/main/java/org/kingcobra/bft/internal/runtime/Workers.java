@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of a group's clients. What the embedding program wrote runs on threads of its own, as many as are at work, since it may
- * block: callbacks of futures and listeners on some, its clock on another. So replies are always worked off, and timers always fire.
+ * The threads of a group's clients. The application's callbacks, listeners and clock may block, so they run on threads
+ * of their own. Therefore replies are always processed, and timers always fire.
  */
 public final class Workers implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
@@ -34,7 +34,7 @@ public final class Workers implements Executor {
     private final ExecutorService callbacks = Executors.newCachedThreadPool(named("callback"));
     private final ExecutorService listeners = Executors.newCachedThreadPool(named("listener"));
 
-    /** Whether this thread runs a callback or a listener of this group's. */
+    /** Whether this thread runs a callback or a listener of this group. */
     private final ThreadLocal<Boolean> calling = ThreadLocal.withInitial(() -> false);
 
     /** The clients' monotonic clock. */
@@ -42,25 +42,27 @@ public final class Workers implements Executor {
         return TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
     }
 
-    private static ThreadFactory named(String what) {
+    private static ThreadFactory named(String role) {
         return new ThreadFactoryBuilder()
-                .setNameFormat("kingcobra-" + what + "-%d")
+                .setNameFormat("kingcobra-" + role + "-%d")
                 .setDaemon(true)
                 .build();
     }
 
-    /** Works off what replicas say. Work handed in after the end is dropped. */
+    /** Runs a task that processes the replicas' messages. After {@link #close}, the task is dropped. */
     @Override
     public void execute(Runnable task) {
         unlessClosed(() -> replies.execute(() -> guarded(task)));
     }
 
-    /** Where listeners are called; after the end, they are not. */
+    /** The executor for listeners. After {@link #close}, it drops its tasks. */
     public Executor listeners() {
         return task -> unlessClosed(() -> listeners.execute(() -> call(task)));
     }
 
-    /** Where futures are completed, which happens after the end as well: somebody may wait for them. */
+    /**
+     * The executor that completes futures. It still runs tasks after {@link #close}, because a caller may be waiting.
+     */
     Executor callbacks() {
         return task -> {
             if (!unlessClosed(() -> callbacks.execute(() -> call(task)))) {
@@ -89,9 +91,9 @@ public final class Workers implements Executor {
                 timers.scheduleWithFixedDelay(() -> guarded(task), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
     }
 
-    private static boolean unlessClosed(Runnable handIn) {
+    private static boolean unlessClosed(Runnable submission) {
         try {
-            handIn.run();
+            submission.run();
             return true;
         } catch (RejectedExecutionException e) {
             LOG.debug("the group has ended");
@@ -99,8 +101,8 @@ public final class Workers implements Executor {
         }
     }
 
-    /** Runs what must not end the thread that it runs on, nor keep what follows from being run. */
-    @SuppressWarnings("IllegalCatch") // a thread boundary
+    /** Runs a task and logs its failure, so that the thread and the following tasks continue. */
+    @SuppressWarnings("IllegalCatch") // This is a thread boundary.
     public static void guarded(Runnable task) {
         try {
             task.run();
@@ -126,7 +128,7 @@ public final class Workers implements Executor {
         end(timers);
     }
 
-    /** Also for who was interrupted: what is left behind would be there for ever. */
+    /** Waits even if the caller was interrupted, because the threads would otherwise leak. */
     static void end(ExecutorService threads) {
         threads.shutdown();
         if (Uninterruptibles.awaitTerminationUninterruptibly(threads, CLOSE_TIMEOUT)) {
@@ -134,7 +136,7 @@ public final class Workers implements Executor {
         }
         threads.shutdownNow();
         if (!Uninterruptibles.awaitTerminationUninterruptibly(threads, CLOSE_TIMEOUT)) {
-            LOG.warn("a thread of a closed group has not ended: what it calls does not return");
+            LOG.warn("a thread of a closed group has not ended: a callback or a listener does not return");
         }
     }
 }

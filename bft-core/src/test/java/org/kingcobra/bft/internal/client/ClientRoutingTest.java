@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
-/** Where a client sends, whom it names, and which signatures it checks (rule 23). */
+/** A client's choice of the receivers, of the repliers, and of the signatures that it checks (rule 23). */
 class ClientRoutingTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
     private static final List<Integer> ALL = List.of(0, 1, 2, 3);

@@ -78,7 +78,7 @@ class OperationQueueTest {
     }
 
     @Test
-    void whatIsTakenOutNeverLeaves() {
+    void aWithdrawnOperationIsNeverSent() {
         queue.add(operation(140));
         assertTrue(queue.remove("a caller"));
         assertTrue(queue.isEmpty());

@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
-/** What four replicas might sign, true or not. */
+/** Builds true and false signed replies of four replicas. */
 public final class Replies {
     public static final List<Identity> REPLICAS = IntStream.range(0, 4)
             .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
@@ -35,7 +35,7 @@ public final class Replies {
 
     private Replies() {}
 
-    /** A batch that came to these leaves, as a replica says. */
+    /** A replica's signed claim that a batch has produced these leaves. */
     public static SignedReply signed(int replica, long sequence, ByteString... leaves) {
         return signed(replica, sequence, 0, leaves);
     }

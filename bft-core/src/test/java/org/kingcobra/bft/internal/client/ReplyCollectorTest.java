@@ -39,7 +39,9 @@ class ReplyCollectorTest {
         assertEquals(Optional.of(TRUTH), replies.accepted());
     }
 
-    /** An envelope that finds no room is answered in many batches, and each answer is compared with the accepted one. */
+    /**
+     * An envelope with large results is answered in many batches, and each answer is compared with the accepted one.
+     */
     @Test
     void theSearchForContradictionsCopiesNoLargeResult() {
         ByteString large = leaf(OperationResult.newBuilder().setResult(ByteString.copyFrom(new byte[1 << 20])));
@@ -98,7 +100,7 @@ class ReplyCollectorTest {
     }
 
     @Test
-    void aLieIsFoundAlthoughItsTellerToldItUnsignedBefore() {
+    void aFalseAnswerIsFoundAlthoughItsSenderFirstSentItUnsigned() {
         replies.add(3, forged(3, 1, LIE));
         replies.add(3, signed(3, 1, LIE));
         replies.add(0, signed(0, 1, TRUTH));
@@ -150,7 +152,7 @@ class ReplyCollectorTest {
     }
 
     @Test
-    void aForgedLieConvictsNobody() {
+    void aForgedFalseAnswerConvictsNobody() {
         replies.add(3, forged(3, 1, LIE));
         replies.add(0, signed(0, 1, TRUTH));
         replies.add(1, signed(1, 1, TRUTH));
@@ -173,7 +175,7 @@ class ReplyCollectorTest {
     }
 
     @Test
-    void whoWasNotThereWhenRoomWasShortOrLostThatAnswerIsNotAccusedOfAnother() {
+    void aReplicaThatMissedAPartialAnswerIsNotAccusedForALaterOne() {
         Reply first = Reply.done("first");
         Reply second = Reply.done("second");
         ByteString noRoom = answer(first, Reply.refused(CoreStatus.AHEAD));
@@ -218,7 +220,7 @@ class ReplyCollectorTest {
     }
 
     @Test
-    void aReplicaBehindTheOthersIsNotAccusedOfTheFirstOrderingThatAllHaveTold() {
+    void aLaggingReplicaIsNotAccusedOfTheFirstOrderingThatAllHaveReported() {
         for (int replica : List.of(0, 1)) {
             replies.add(replica, signed(replica, 1, LIE));
             replies.add(replica, signed(replica, 7, TRUTH));
@@ -236,9 +238,9 @@ class ReplyCollectorTest {
     }
 
     @Test
-    void aLiarCannotFrameOthersByTellingTheTruthAtAFalseSequence() {
+    void aFaultyReplicaCannotFrameOthersWithATrueResultAtAFalseSequence() {
         ByteString expired = ByteString.copyFromUtf8("expired");
-        replies.add(3, signed(3, 7, TRUTH)); // happened at 1; at 7 a copy of the envelope was refused
+        replies.add(3, signed(3, 7, TRUTH)); // It was executed at 1. At 7 a copy of the envelope was refused.
         assertTrue(replies.add(0, signed(0, 1, TRUTH)));
         replies.add(0, signed(0, 7, expired));
         assertEquals(List.of(), replies.contradictions());
@@ -265,20 +267,22 @@ class ReplyCollectorTest {
         assertTrue(replies.add(1, signed(1, 1, TRUTH)));
     }
 
-    /** A correct one does so where its envelope finds room bit by bit: the last answer is the whole one. */
+    /**
+     * A correct replica does so if an envelope's results are spread over several batches. Its last answer is complete.
+     */
     @Test
-    void ofAReplicaThatKeepsChangingItsAnswerTheLastOnesCount() {
+    void onlyTheLastAnswersCountIfAReplicaKeepsChangingThem() {
         replies.add(0, signed(0, 1, LIE));
         for (int i = 1; i < ReceivedAnswers.ANSWERS_PER_REPLICA_MAX; i++) {
             replies.add(0, signed(0, i, ByteString.copyFromUtf8("answer " + i)));
         }
         replies.add(0, signed(0, 9, TRUTH));
-        assertFalse(replies.add(1, signed(1, 1, LIE)), "what was told first is forgotten");
+        assertFalse(replies.add(1, signed(1, 1, LIE)), "the first answer is forgotten");
         assertTrue(replies.add(1, signed(1, 9, TRUTH)));
     }
 
     @Test
-    void whoseOperationsFoundNoRoomYetHasAnotherAnswerToCome() {
+    void aReplicaWithAPartialAnswerIsStillAwaited() {
         Reply noRoom = Reply.refused(CoreStatus.AHEAD);
         for (int replica = 0; replica < 4; replica++) {
             ByteString partly = Replies.reply(Identities.generate().id(), 1, Reply.done("answer " + replica), noRoom);

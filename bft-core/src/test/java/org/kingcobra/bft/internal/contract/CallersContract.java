@@ -23,7 +23,7 @@ import org.kingcobra.bft.model.Limits;
 
 /** Programs may block in callbacks, be interrupted, and close a group from anywhere. */
 abstract class CallersContract extends FaultyReplicaContract {
-    /** Replicas that keep their answers back while it is shut. */
+    /** Replicas that hold their answers back while the gate is shut. */
     private static final class Gate implements FaultyAnswers {
         private final AtomicBoolean shut = new AtomicBoolean();
         private final CountDownLatch reached = new CountDownLatch(1);
@@ -47,7 +47,7 @@ abstract class CallersContract extends FaultyReplicaContract {
         }
     }
 
-    /** A thread that asks, and what it is told. */
+    /** A calling thread, and its outcome. */
     private static final class Caller extends Thread {
         private final AtomicReference<Throwable> told = new AtomicReference<>();
         private final AtomicBoolean stillInterrupted = new AtomicBoolean();
@@ -101,7 +101,7 @@ abstract class CallersContract extends FaultyReplicaContract {
     }
 
     @Test
-    void whoIsInterruptedIsToldThatTheOutcomeIsOpenAndCanAskAgain() throws InterruptedException {
+    void anInterruptedCallerLearnsThatTheOutcomeIsIndeterminateAndCanRetry() throws InterruptedException {
         Gate gate = new Gate();
         try (ContractGroup contract = start(engine(), gate);
                 Client client = contract.client()) {
@@ -119,7 +119,7 @@ abstract class CallersContract extends FaultyReplicaContract {
     }
 
     @Test
-    void whoIsInterruptedBeforeAnythingWasSentIsToldSo() throws InterruptedException {
+    void aCallerInterruptedBeforeSendingLearnsThatNothingWasSent() throws InterruptedException {
         Gate gate = new Gate();
         ClientOptions oneByOne = ClientOptions.DEFAULT.withEnvelopes(1, 1);
         try (ContractGroup contract = start(engine().withClient(oneByOne), gate);

@@ -13,7 +13,9 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
-/** Writes down what it is told, in order: the service of the contract, which shows every command twice, lost or out of place. */
+/**
+ * Records lines in order. It is the contract's service, and reveals any command that is repeated, lost or reordered.
+ */
 public final class Chronicle implements Service {
     public static final int TAG = 3;
     public static final String TOPIC = "chronicle";
@@ -25,7 +27,7 @@ public final class Chronicle implements Service {
         lines = space.map("lines", Codec.LONG, Codec.STRING);
     }
 
-    /** A command that appends a line and publishes it; the reply is the line's place, from 0. */
+    /** A command that appends a line and publishes it; the reply is the line's position, from 0. */
     public static ByteString line(String text) {
         return ByteString.copyFromUtf8("line:" + text);
     }
@@ -35,12 +37,12 @@ public final class Chronicle implements Service {
         return ByteString.copyFromUtf8("time:");
     }
 
-    /** A command that asks for an answer of so many bytes. */
+    /** A command that asks for an answer of this many bytes. */
     public static ByteString answerOf(int bytes) {
         return ByteString.copyFromUtf8("answer:" + bytes);
     }
 
-    /** A command that makes the service call itself so often. */
+    /** A command that makes the service call itself this many times. */
     public static ByteString calls(long depth) {
         return ByteString.copyFromUtf8("calls:" + depth);
     }

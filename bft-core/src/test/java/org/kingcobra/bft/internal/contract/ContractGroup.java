@@ -30,7 +30,7 @@ public final class ContractGroup implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofSeconds(60);
     static final Duration RETRY = Duration.ofMillis(200);
 
-    /** What one replica answered. */
+    /** One replica's answer. */
     public record Heard(int replica, SignedReply reply) {}
 
     public final LocalGroup<?> group;
@@ -42,7 +42,7 @@ public final class ContractGroup implements AutoCloseable {
     }
 
     public ContractGroup(int n, GroupOptions options, UnaryOperator<Links> links) {
-        GroupOptions known = options.folder().isPresent() // which says whose group it is
+        GroupOptions known = options.folder().isPresent() // The genesis identifies the group.
                 ? options
                 : options.withGenesis(
                         Identities.nonce(),
@@ -79,7 +79,7 @@ public final class ContractGroup implements AutoCloseable {
                 .toList();
     }
 
-    /** Waits until all running replicas have executed the same batches, and gives what they are. */
+    /** Waits until all running replicas have executed the same batches, and returns their statuses. */
     public List<ReplicaStatus> settled() {
         List<ReplicaStatus> last = new ArrayList<>();
         Awaitility.await().atMost(PATIENCE).until(() -> {
@@ -93,7 +93,7 @@ public final class ContractGroup implements AutoCloseable {
         return List.copyOf(last);
     }
 
-    /** What one replica wrote down. */
+    /** The lines that one replica has recorded. */
     public List<String> lines(int replica) {
         return group.inspect(replica, Chronicle.class, Chronicle::lines);
     }
@@ -107,7 +107,7 @@ public final class ContractGroup implements AutoCloseable {
         group.submitToAll(envelope);
     }
 
-    /** All that replicas answer to an identity that has no client. */
+    /** Collects the replicas' answers to an identity that has no client. */
     public List<Heard> listen(Identity who) {
         List<Heard> heard = new CopyOnWriteArrayList<>();
         ReplySink sink = (replica, reply) -> heard.add(new Heard(replica, reply));

@@ -28,7 +28,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 
-/** How the contract starts groups, loads them, and looks at what became of them. */
+/** Starts the contract's groups, loads them, and inspects their state. */
 public abstract class ContractSupport {
     public static final int CLIENTS = 8;
     public static final int OPERATIONS = 60;
@@ -40,8 +40,8 @@ public abstract class ContractSupport {
     /** Replicas of the group under test. */
     protected abstract int replicas();
 
-    /** Groups that are started and closed one after the other to see what is left behind. */
-    protected abstract int lives();
+    /** The number of groups that the test for leaks starts and closes. */
+    protected abstract int groupsToStart();
 
     final ContractGroup start() {
         return start(engine());
@@ -87,7 +87,7 @@ public abstract class ContractSupport {
         return replies;
     }
 
-    /** Every running replica wrote down the same lines, so many, none of them twice. */
+    /** Every running replica has recorded the same lines: this many, and none twice. */
     public static void assertOneHistory(ContractGroup contract, int lines) {
         List<ReplicaStatus> settled = contract.settled();
         List<String> history = contract.lines(contract.running().get(0));
@@ -110,7 +110,10 @@ public abstract class ContractSupport {
                 .toList();
     }
 
-    /** As clients do, since an engine may drop what it is handed: until n-f replicas have answered after so many answers. */
+    /**
+     * Resends as a client does, because an engine may drop a request, until n-f replicas have answered after the given
+     * number of answers.
+     */
     static void retryUntilHeard(ContractGroup contract, ByteString envelope, List<Heard> heard, int after) {
         int responsive = contract.group.size().responsive();
         Awaitility.await()

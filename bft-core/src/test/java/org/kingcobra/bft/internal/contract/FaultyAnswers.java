@@ -9,7 +9,7 @@ import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
-/** Replicas that sign other answers than they came to. */
+/** Makes replicas sign false answers. */
 public interface FaultyAnswers {
     /** The leaf that a replica signs in place of the true one. */
     ByteString falsify(int replica, ByteString leaf);
@@ -19,7 +19,7 @@ public interface FaultyAnswers {
         return sequence;
     }
 
-    /** Puts them into the links of a {@link ContractGroup}. */
+    /** Wraps the links of a {@link ContractGroup} with these faults. */
     static UnaryOperator<Links> links(FaultyAnswers answers) {
         return direct -> new Links() {
             @Override

@@ -25,17 +25,17 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.verify.ProofFile;
 
-/** What clients make of a replica that answers wrongly. */
+/** The clients' reaction to a replica that answers wrongly. */
 abstract class FaultyReplicaContract extends ContractSupport {
     @Test
-    void oneLyingReplicaIsOutvotedAndNamedWithEvidenceThatVerifiesOffline() {
-        int liar = replicas() - 1;
-        try (ContractGroup contract = start(engine(), Lies.inReplies(liar));
+    void oneFaultyReplicaIsOutvotedAndNamedWithEvidenceThatVerifiesOffline() {
+        int faulty = replicas() - 1;
+        try (ContractGroup contract = start(engine(), FalseAnswers.inReplies(faulty));
                 Client client = contract.client()) {
             Reply reply = client.execute(Chronicle.TAG, Chronicle.line("truth"));
             if (contract.f() == 0) {
                 assertEquals("a lie", reply.text());
-                declined(contract, "with f = 0 a replica that lies is believed");
+                declined(contract, "with f = 0 a false reply is accepted");
                 return;
             }
             assertEquals("0", reply.text());
@@ -43,12 +43,12 @@ abstract class FaultyReplicaContract extends ContractSupport {
                     .atMost(ContractGroup.PATIENCE)
                     .until(() -> !client.faults().isEmpty());
             ReplicaFault fault = client.faults().get(0);
-            assertEquals(liar, fault.replica());
+            assertEquals(faulty, fault.replica());
             assertEquals(Optional.of(reply), fault.accepted());
             SignedReply evidence = parse(fault);
             var verified = SignedReplies.verify(evidence, contract.group.genesis(), Ed25519.fastest())
                     .toOptional();
-            assertEquals(liar, verified.orElseThrow().replica());
+            assertEquals(faulty, verified.orElseThrow().replica());
             ConfigurationChain chain = ConfigurationChain.of(contract.group.genesis());
             Receipt<ByteString> receipt = client.receipt(Chronicle.TAG, Chronicle.line("with a receipt"));
             assertEquals("", ProofFile.verify(receipt.file(), chain).match(proven -> "", reason -> reason));
@@ -57,7 +57,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
                     () -> ProofFile.of(fault, chain),
                     "only the group judges a false reply");
             assertEquals(
-                    List.of(liar),
+                    List.of(faulty),
                     client.faults().stream()
                             .map(ReplicaFault::replica)
                             .distinct()
@@ -67,47 +67,49 @@ abstract class FaultyReplicaContract extends ContractSupport {
 
     @Test
     void aReplicaThatSignsNonsenseIsNamedAndNobodyElse() {
-        int liar = replicas() - 1;
+        int faulty = replicas() - 1;
         ByteString stranger = Identities.generate().id().key();
         OperationResult again =
                 OperationResult.newBuilder().setStatus(CoreStatus.AHEAD.code()).build();
         Map<String, FaultyAnswers> lies = Map.of(
-                "no answer", Lies.inEveryReply(liar, leaf -> ByteString.copyFromUtf8("no answer")),
-                "an empty answer", Lies.inEveryReply(liar, leaf -> ByteString.EMPTY),
-                "an answer to a stranger", Lies.about(liar, reply -> reply.setClient(stranger)),
-                "an answer to another question", Lies.about(liar, reply -> reply.setFirstOperation(Long.MAX_VALUE)),
-                "an answer too many", Lies.about(liar, reply -> reply.addResults(again)),
-                "no results", Lies.about(liar, EnvelopeReply.Builder::clearResults),
-                "no room, ever", Lies.about(liar, reply -> reply.clearResults().addResults(again)),
-                "a batch that cannot be", Lies.ofABatchThatCannotBe(liar));
+                "no answer", FalseAnswers.inEveryReply(faulty, leaf -> ByteString.copyFromUtf8("no answer")),
+                "an empty answer", FalseAnswers.inEveryReply(faulty, leaf -> ByteString.EMPTY),
+                "an answer to a stranger", FalseAnswers.about(faulty, reply -> reply.setClient(stranger)),
+                "an answer to another question",
+                        FalseAnswers.about(faulty, reply -> reply.setFirstOperation(Long.MAX_VALUE)),
+                "an answer too many", FalseAnswers.about(faulty, reply -> reply.addResults(again)),
+                "no results", FalseAnswers.about(faulty, EnvelopeReply.Builder::clearResults),
+                "no result ever fits",
+                        FalseAnswers.about(faulty, reply -> reply.clearResults().addResults(again)),
+                "a batch that cannot be", FalseAnswers.ofABatchThatCannotBe(faulty));
         AtomicReference<FaultyAnswers> now = new AtomicReference<>((replica, leaf) -> leaf);
-        try (ContractGroup contract = start(engine(), Lies.changing(now::get))) {
+        try (ContractGroup contract = start(engine(), FalseAnswers.changing(now::get))) {
             lies.forEach((lie, misbehaviour) -> {
                 now.set(misbehaviour);
-                if (replicas() > 1) { // else nobody answers
-                    assertIsNamed(contract, liar, lie);
+                if (replicas() > 1) { // Otherwise no replica answers.
+                    assertIsNamed(contract, faulty, lie);
                 }
             });
         }
     }
 
-    private static void assertIsNamed(ContractGroup contract, int liar, String lie) {
+    private static void assertIsNamed(ContractGroup contract, int faulty, String lie) {
         try (Client client = contract.client()) {
             Awaitility.await(lie).atMost(ContractGroup.PATIENCE).until(() -> {
                 client.execute(Chronicle.TAG, Chronicle.line("truth"));
                 return !client.faults().isEmpty();
             });
-            assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == liar), lie);
+            assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), lie);
         }
     }
 
     @Test
-    void aReplicaThatLiesAboutTheBatchAsWellIsNamedAllTheSame() {
-        int liar = replicas() - 1;
-        try (ContractGroup contract = start(engine(), Lies.inRepliesOfAnotherBatch(liar));
+    void aReplicaThatAlsoFalsifiesTheBatchIsStillNamed() {
+        int faulty = replicas() - 1;
+        try (ContractGroup contract = start(engine(), FalseAnswers.inRepliesOfAnotherBatch(faulty));
                 Client client = contract.client()) {
             if (contract.f() == 0) {
-                declined(contract, "with f = 0 a replica that lies is believed");
+                declined(contract, "with f = 0 a false reply is accepted");
                 return;
             }
             assertEquals(
@@ -116,7 +118,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
                     .atMost(ContractGroup.PATIENCE)
                     .until(() -> !client.faults().isEmpty());
             ReplicaFault fault = client.faults().get(0);
-            assertEquals(liar, fault.replica());
+            assertEquals(faulty, fault.replica());
             assertEquals(ReplicaFault.Kind.LEFT_OUT_A_BATCH, fault.kind());
         }
     }

@@ -39,12 +39,12 @@ import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * What every ordering engine must do with a group, whatever else it promises. A test that needs more than order among correct
- * replicas names the guarantee; where the engine declines it, the test shows the limitation and prints it.
+ * The behaviour that every ordering engine must have. A test that needs more than order among correct replicas names
+ * its guarantee. If the engine declines that guarantee, the test shows the limitation and prints it.
  */
 public abstract class ReplicaGroupContract extends CallersContract {
     @Test
-    void whatTheEngineDeclinesIsSaid() {
+    void theEngineListsThePromisesThatItDeclines() {
         try (ContractGroup contract = start()) {
             List<String> said = contract.group.guarantees().describe();
             for (Promise promise : Promise.values()) {
@@ -82,7 +82,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
         }
     }
 
-    /** Nothing else is ordered between command and replay: a group at rest answers as well as a busy one. */
+    /** Nothing else is ordered between the command and its replay. An idle group must answer as a busy one does. */
     @Test
     @Tag("full")
     void aReplayedCommandGetsTheCachedReplyAndActsOnceOnAGroupAtRest() {
@@ -165,7 +165,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             IntStream.rangeClosed(0, contract.group.guarantees().crashes()).forEach(contract::crash);
             GroupStoppedException told = assertThrows(
                     GroupStoppedException.class, () -> client.execute(Chronicle.TAG, Chronicle.line("never")));
-            assertTrue(String.valueOf(told.getMessage()).contains("replica 0: the program has crashed it"));
+            assertTrue(String.valueOf(told.getMessage()).contains("replica 0: the application has called crash()"));
             assertThrows(GroupStoppedException.class, () -> contract.client().execute(Chronicle.TAG, Chronicle.time()));
             assertThrows(GroupStoppedException.class, contract.group::syncClocks);
             Awaitility.await()
@@ -179,7 +179,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
 
     /** It fails while it answers, as a replica does that finds a bug in itself. */
     @Test
-    void aReplicaThatStopsItselfIsToldToWhoeverListens() {
+    void aReplicaThatStopsItselfIsReportedToListeners() {
         int last = replicas() - 1;
         AtomicBoolean broken = new AtomicBoolean();
         FaultyAnswers breaking = (replica, leaf) -> {
@@ -210,7 +210,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             client.execute(Chronicle.TAG, Chronicle.line("genuine"));
             List<SortedMap<String, Digest>> before = roots(contract);
             forgeries(contract, alice).forEach(contract::submitToAll);
-            client.execute(Chronicle.TAG, Chronicle.time()); // whatever came before is dealt with by now
+            client.execute(Chronicle.TAG, Chronicle.time()); // All earlier requests are handled by now.
             List<SortedMap<String, Digest>> after = roots(contract);
             assertEquals(chronicles(before), chronicles(after));
             assertOneHistory(contract, 1);
@@ -280,9 +280,9 @@ public abstract class ReplicaGroupContract extends CallersContract {
 
     @Test
     @Tag("full")
-    void manyLivesLeaveNoThreadBehind() {
+    void startingAndClosingManyGroupsLeaksNoThread() {
         List<Thread> before = threads();
-        for (int life = 0; life < lives(); life++) {
+        for (int life = 0; life < groupsToStart(); life++) {
             try (ContractGroup contract = start();
                     Client client = contract.client()) {
                 client.execute(Chronicle.TAG, Chronicle.line("alive"));
@@ -311,7 +311,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     @Test
     void eventsArriveInOrderAndTrueAlthoughOneReplicaFalsifiesThem() {
         List<TopicEvent> heard = new CopyOnWriteArrayList<>();
-        try (ContractGroup contract = start(engine(), Lies.inEvents(0));
+        try (ContractGroup contract = start(engine(), FalseAnswers.inEvents(0));
                 Client client = contract.client();
                 var subscription = client.subscribe(Chronicle.TOPIC, heard::add)) {
             for (int i = 0; i < OPERATIONS; i++) {
@@ -360,7 +360,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     }
 
     @Test
-    void agreedTimeAdvancesAndOneLyingClockCannotPushIt() {
+    void agreedTimeAdvancesAndOneFalseClockCannotPushIt() {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
             assertEquals("1000000", agreedTime(client));
@@ -371,7 +371,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
                     .join();
             if (contract.f() == 0) {
                 assertEquals(Long.toString(Long.MAX_VALUE), agreedTime(client));
-                declined(contract, "with f = 0 a clock that lies is believed");
+                declined(contract, "with f = 0 a false clock reading is accepted");
                 return;
             }
             assertEquals("1000000", agreedTime(client));

@@ -45,7 +45,7 @@ class BuggyServiceTest {
         return 7 * ReplicaSetup.rulesForThisHeap(options(), 4).checkpointInterval() / 2;
     }
 
-    /** Starts the group, adds 1 so many times, closes it, and returns the sum. */
+    /** Starts the group, adds 1 the given number of times, closes it, and returns the sum. */
     private long count(Supplier<Counter> service, int commands) {
         try (ReplicaGroup group = Replicas.embedded(4, options(), Mount.of(service));
                 Client client = group.client(Identities.generate())) {
@@ -106,7 +106,7 @@ class BuggyServiceTest {
     }
 
     @Test
-    void aStartWithoutTwoReplicasFoldersLeavesTheirPlacesEmpty() throws IOException {
+    void aStartWithoutTwoReplicasFoldersDoesNotInitialiseThem() throws IOException {
         count(Counter::new, 3);
         for (int replicaId = 1; replicaId <= 2; replicaId++) {
             Files.move(GroupFolder.replica(folder, replicaId), folder.resolve("unmounted-" + replicaId));

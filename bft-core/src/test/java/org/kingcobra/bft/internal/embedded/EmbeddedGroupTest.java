@@ -105,9 +105,9 @@ class EmbeddedGroupTest {
         return 1;
     }
 
-    /** It cannot be undone: who was told that nothing had happened would ask for it once more. */
+    /** The command cannot be undone. A client that was told that it had no effect would send it again. */
     @Test
-    void whatAStateMachineHasDoneStandsThoughItsAnswerIsTooLarge() {
+    void aStateMachinesEffectStandsAlthoughItsAnswerIsTooLarge() {
         StateMachine talkative = new Counter() {
             @Override
             public Reply apply(Ordered command) {

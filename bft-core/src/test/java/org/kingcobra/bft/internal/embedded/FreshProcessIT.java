@@ -77,7 +77,7 @@ class FreshProcessIT {
         assertArrayEquals(new String[0], temporary.toFile().list());
     }
 
-    /** What the process holds after a garbage collection. */
+    /** The resources of the process after a garbage collection. */
     record Resources(long threads, long openFiles, long buffers, long services) {
         Resources beyond(Resources before) {
             return new Resources(
@@ -109,7 +109,7 @@ class FreshProcessIT {
         }
 
         private static void openAndCloseMany(GroupOptions folder, int inFolder) {
-            openAndClose(folder); // the JDK keeps the jars and buffers that it opens for this
+            openAndClose(folder); // The JDK keeps the jars and buffers that it opens for this.
             openAndClose(folder);
             Resources before = held();
             for (int i = 0; i < GROUPS_IN_MEMORY + inFolder; i++) {

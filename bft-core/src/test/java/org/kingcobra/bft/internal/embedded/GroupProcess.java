@@ -12,8 +12,8 @@ import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.contract.ContractSupport;
 
 /**
- * A process with a group that lives in a folder, under load until it is killed. It says what it finds, a line each ({@code = line}), then
- * {@link #READY}, then each line that the group has acknowledged ({@code + line;}).
+ * A process with a group in a folder, under load until it is killed. It prints each line that it finds ({@code =
+ * line}), then {@link #READY}, then each line that the group has acknowledged ({@code + line;}).
  */
 public final class GroupProcess {
     static final String READY = "ready";
@@ -32,7 +32,7 @@ public final class GroupProcess {
         ContractSupport.assertOneHistory(contract, lines);
         contract.lines(0).forEach(line -> System.out.println(FOUND + line));
         System.out.println(READY);
-        // the same clients in each process: their operations must not be taken for those of the one before
+        // Each process has the same clients. Their operations must not be mistaken for those of the previous process.
         List<Client> clients = IntStream.range(0, CLIENTS)
                 .mapToObj(i -> contract.group.client(Identities.wellKnown("client " + i)))
                 .toList();

@@ -59,7 +59,7 @@ class KilledGroupIT {
             for (int line = ThreadLocalRandom.current().nextInt(LINES_MAX); line > 0; line--) {
                 note(said.readLine());
             }
-            process.toHandle().destroyForcibly(); // which leaves what it said to be read
+            process.toHandle().destroyForcibly(); // Its output can still be read.
             for (String line = said.readLine(); line != null; line = said.readLine()) {
                 note(line);
             }

@@ -24,8 +24,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
+import org.kingcobra.bft.internal.contract.FalseAnswers;
 import org.kingcobra.bft.internal.contract.FaultyAnswers;
-import org.kingcobra.bft.internal.contract.Lies;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -49,7 +49,7 @@ class ReceiptGatheringTest {
 
     @Test
     void commandsQueriesAndRefusalsGetTheReceiptOfTheCorrectReplicas() {
-        try (ContractGroup contract = group(ClientOptions.DEFAULT, Lies.inReplies(1));
+        try (ContractGroup contract = group(ClientOptions.DEFAULT, FalseAnswers.inReplies(1));
                 Client client = contract.client()) {
             Genesis genesis = contract.group.genesis();
             Receipt<ByteString> receipt = client.receipt(Chronicle.TAG, Chronicle.line("first"));

@@ -21,7 +21,7 @@ class SmartGroupContractTest {
         }
 
         @Override
-        protected int lives() {
+        protected int groupsToStart() {
             return 100;
         }
     }
@@ -39,7 +39,7 @@ class SmartGroupContractTest {
         }
 
         @Override
-        protected int lives() {
+        protected int groupsToStart() {
             return 100;
         }
     }

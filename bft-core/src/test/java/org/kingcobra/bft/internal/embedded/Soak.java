@@ -20,26 +20,28 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Counter;
 
 /**
- * Sends commands to four replicas in a Java machine of its own, whose heap is small, and prints now and then how much of it is live. Exit
- * status 1 if that grows after the first time.
+ * Sends commands to four replicas in a separate JVM with a small heap, and periodically prints the live heap. The exit
+ * status is 1 if that grows after the first measurement.
  */
 public final class Soak {
     private static final int CLIENTS = 4;
-    /** What a collection may find by chance: batches that a replica has not received yet, and commands that were sent twice. */
+    /**
+     * A collection may by chance find batches that a replica has not received yet, and commands that were sent twice.
+     */
     private static final long MARGIN_BYTES = 8L << 20;
 
     private static final int MARGIN_COMMANDS = 160;
 
     /** No leader fails here, so a slow machine must not be mistaken for one that did. */
-    private static final EngineSettings PATIENT = EngineSettings.DEFAULT.withLeaderTimeoutMillis(60_000);
+    private static final EngineSettings LONG_TIMEOUT = EngineSettings.DEFAULT.withLeaderTimeoutMillis(60_000);
 
     private static final int PAUSE_MILLIS = 10;
 
     private Soak() {}
 
     /**
-     * Arguments: how many commands, after how many to look at the heap, how many of them at most in one signed envelope, and of how many
-     * bytes each. Between two looks nobody waits for answers.
+     * The arguments are the number of commands, the commands between two measurements, the most commands in one
+     * envelope, and the bytes of a command. It awaits answers only before a measurement.
      */
     public static void main(String[] arguments) throws InterruptedException {
         long commands = Long.parseLong(arguments[0]);
@@ -50,7 +52,7 @@ public final class Soak {
                 ClientOptions.DEFAULT.withEnvelopes(8, perEnvelope).withTimeouts(1_000, 600_000);
         long first = 0;
         try (ReplicaGroup group = Replicas.embedded(
-                4, GroupOptions.DEFAULT.withClient(options).withSettings(PATIENT), Mount.of(Counter::new))) {
+                4, GroupOptions.DEFAULT.withClient(options).withSettings(LONG_TIMEOUT), Mount.of(Counter::new))) {
             List<Client> clients = Stream.generate(() -> group.client(Identities.generate()))
                     .limit(CLIENTS)
                     .toList();

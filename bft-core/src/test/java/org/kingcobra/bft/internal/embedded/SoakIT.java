@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group with a small heap goes on for ever: what it keeps in memory does not grow with what it has executed. */
+/** A group with a small heap can run for ever, because its memory does not grow with the executed commands. */
 class SoakIT {
     private static final String HEAP = "-Xmx256m";
 

@@ -156,7 +156,7 @@ class TransportIT {
 
     @ParameterizedTest
     @CsvSource({"JDK, OPENSSL", "OPENSSL, JDK"})
-    void framesArriveInOrderUntilTheKeyLosesItsSeat(SslProvider dialing, SslProvider listening) throws IOException {
+    void framesArriveInOrderUntilTheKeyIsReplaced(SslProvider dialing, SslProvider listening) throws IOException {
         Assumptions.assumeTrue(OpenSsl.isAvailable());
         Side dialer = new Side(dialing);
         Side listener = new Side(listening);
@@ -190,7 +190,7 @@ class TransportIT {
     }
 
     @Test
-    void aNameIsResolvedAnewAndMustLeadToTheSeatsKey() throws IOException {
+    void aNameIsResolvedAgainAndMustLeadToTheReplicasKey() throws IOException {
         Side dialer = side();
         Side stranger = side();
         dialer.expect(side(), new Address("moved", stranger.address.port()));

@@ -211,7 +211,7 @@ class FolderAccidentsIT {
             return old.size();
         }
 
-        /** A group that goes on has every line that a recovery would have found. */
+        /** A group that continues has every line that a recovery would have found. */
         private Outcome goesOn(Client client, List<Integer> before) {
             long lines = append(client, "after");
             assertTrue(

@@ -28,7 +28,7 @@ class GroupFileTest {
     }
 
     @Test
-    void whatWasSavedIsLoaded(@TempDir Path folder) {
+    void aSavedFileLoadsUnchanged(@TempDir Path folder) {
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         assertEquals(saved(file), GroupConfig.load(file));
     }

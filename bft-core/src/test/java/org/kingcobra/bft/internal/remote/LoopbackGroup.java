@@ -86,8 +86,8 @@ public final class LoopbackGroup implements AutoCloseable {
     }
 
     /** Starts these replicas, and waits until they are ready. */
-    void start(int... seats) throws InterruptedException {
-        for (ReplicaServer server : IntStream.of(seats)
+    void start(int... replicaIds) throws InterruptedException {
+        for (ReplicaServer server : IntStream.of(replicaIds)
                 .mapToObj(replicaId -> join(
                         replicaId,
                         Files.exists(config.keyFile("replica-" + replicaId))
@@ -142,8 +142,8 @@ public final class LoopbackGroup implements AutoCloseable {
         return GroupFolder.replica(config.keyFolder(), replicaId);
     }
 
-    void crash(int... seats) {
-        IntStream.of(seats).forEach(replicaId -> server(replicaId).crash());
+    void crash(int... replicaIds) {
+        IntStream.of(replicaIds).forEach(replicaId -> server(replicaId).crash());
     }
 
     /** The chronicle of a replica that has caught up with a client's last answer. */

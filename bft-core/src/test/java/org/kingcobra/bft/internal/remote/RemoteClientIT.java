@@ -205,7 +205,7 @@ class RemoteClientIT {
     }
 
     @Test
-    void aSecondProcessGetsNeitherTheFolderNorThePortNorAnotherSeat(@TempDir Path other) {
+    void aSecondProcessGetsNeitherTheFolderNorThePortNorAnotherReplicaId(@TempDir Path other) {
         Map.of(
                         "folder",
                         LoopbackGroup.options(0),

@@ -39,16 +39,16 @@ class FailureLogTest {
     }
 
     @Test
-    void aFailureIsOneLineWithItsPlaceMessageAndStack() {
+    void aFailureIsOneLineWithItsOriginMessageAndStack() {
         assertEquals(1, write(1, 0));
         assertEquals(
-                List.of("replica 0: service counter failed at a test: a bug in it"),
+                List.of("replica 0: service counter failed at a test: fix this bug in the service"),
                 lines.stream().map(FormattingTuple::getMessage).toList());
         assertSame(FAILURE.thrown(), lines.get(0).getThrowable());
     }
 
     @Test
-    void whatAllReplicasOfAProcessMeetAlikeIsWrittenOnce() {
+    void aFailureThatAllReplicasOfAProcessShareIsLoggedOnce() {
         ServiceFailure other = new ServiceFailure("counter", "another test", FAILURE.thrown());
         assertEquals(1, log(2).write(List.of(FAILURE), 0));
         assertEquals(0, log(0).write(List.of(FAILURE), 0));

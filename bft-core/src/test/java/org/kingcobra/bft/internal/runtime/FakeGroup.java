@@ -14,12 +14,12 @@ import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
-/** Four replicas that do what a test says, in the calling thread, and a timer that it winds by hand. */
+/** Four replicas that a test controls in the calling thread, and a timer that it advances by hand. */
 final class FakeGroup implements GroupAccess {
     final List<byte[]> submitted = new ArrayList<>();
     final List<Runnable> timers = new ArrayList<>();
@@ -33,8 +33,8 @@ final class FakeGroup implements GroupAccess {
     final List<ClientEffect.SendRead<?>> reads = new ArrayList<>();
 
     /** A connected client: instance 0, which counts from 1. */
-    GroupClient client(ClientOptions options, Identity identity, Room room) {
-        GroupClient client = new GroupClient(this, options, identity, room, new GroupClient.Numbering(0, 1));
+    GroupClient client(ClientOptions options, Identity identity, MemoryBudget budget) {
+        GroupClient client = new GroupClient(this, options, identity, budget, new GroupClient.Numbering(0, 1));
         client.connected();
         return client;
     }

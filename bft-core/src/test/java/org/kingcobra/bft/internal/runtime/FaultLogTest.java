@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 
-/** What a replica has signed can be held against it, and nothing else. */
+/** Only a replica's own signature counts against it. */
 class FaultLogTest {
     private static final ClientId ALICE = Identities.wellKnown("alice").id();
     private static final ByteString NONSENSE = ByteString.copyFromUtf8("no answer at all");
@@ -41,7 +41,7 @@ class FaultLogTest {
     }
 
     @Test
-    void nobodyIsBlamedForWhatSomebodyElseHasMade() {
+    void noReplicaIsBlamedForAReplyThatItHasNotSigned() {
         List<SignedReply> made = List.of(
                 Replies.forged(1, 7, NONSENSE),
                 HONEST.toBuilder().setLeaf(NONSENSE).build(),

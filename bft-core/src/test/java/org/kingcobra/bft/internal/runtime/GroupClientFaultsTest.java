@@ -16,15 +16,15 @@ import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Identity;
 
-/** What a client notes of replicas that answer wrongly. */
+/** A client's record of replicas that answer wrongly. */
 class GroupClientFaultsTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
 
     private final FakeGroup group = new FakeGroup();
-    private final GroupClient client = group.client(ClientOptions.DEFAULT, ALICE, new Room(64 << 20));
+    private final GroupClient client = group.client(ClientOptions.DEFAULT, ALICE, new MemoryBudget(64 << 20));
 
     private long accusations() {
         return group.envelopes().stream()
@@ -49,7 +49,8 @@ class GroupClientFaultsTest {
         client.receive(2, Replies.signed(2, 1, Replies.reply(ALICE.id(), 1, "mine")));
         assertEquals("mine", reply.join().text());
         assertEquals(4, client.faults().size());
-        assertTrue(client.faults().stream().noneMatch(ReplicaFault::isProof), "he could have passed them on");
+        assertTrue(
+                client.faults().stream().noneMatch(ReplicaFault::isProof), "the replica may only have passed them on");
         assertEquals(0, accusations());
     }
 

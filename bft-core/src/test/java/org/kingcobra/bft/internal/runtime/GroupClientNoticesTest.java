@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Identity;
 
@@ -40,7 +40,7 @@ class GroupClientNoticesTest {
                     .withTimeouts(600_000, 600_000)
                     .withEveryAnswerVerified(),
             ALICE,
-            new Room(1 << 20));
+            new MemoryBudget(1 << 20));
 
     private List<CompletableFuture<Reply>> submit(int count) {
         return Stream.generate(() -> client.submit(1, QUERY)).limit(count).toList();

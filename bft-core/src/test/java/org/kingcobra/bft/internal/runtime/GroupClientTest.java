@@ -26,7 +26,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.Envelope;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
@@ -37,7 +37,7 @@ class GroupClientTest {
     private static final Reply AHEAD = Reply.refused(CoreStatus.AHEAD);
 
     private final FakeGroup group = new FakeGroup();
-    private final Room room = new Room(64 << 20);
+    private final MemoryBudget budget = new MemoryBudget(64 << 20);
 
     @Test
     void operationsThatLingerTravelInOneEnvelope() {
@@ -88,7 +88,7 @@ class GroupClientTest {
 
     /** The group forgets clients that are silent: then their old numbers have expired. */
     @Test
-    void whoHasNothingOnItsWayGoesOnWithAFreshNumber() {
+    void aClientWithNothingInFlightContinuesWithAFreshNumber() {
         group.fresh = 1_000;
         GroupClient client = client(OPTIONS);
         submit(client, 1);
@@ -101,10 +101,10 @@ class GroupClientTest {
     }
 
     @Test
-    void aClientThatWasForgottenIsToldTheTruthAndGoesOn() {
+    void aForgottenClientLearnsThatTheOutcomeIsIndeterminateAndContinues() {
         GroupClient client = client(OPTIONS);
         submit(client, 1);
-        client.onTimer(after(10_001)); // given up, and kept for a retry
+        client.onTimer(after(10_001)); // It has timed out, and is kept for a retry.
         group.fresh = 5_000;
         List<CompletableFuture<Reply>> replies = submit(client, 2);
         assertEquals(List.of(1L, 2L, 3L), numbers());
@@ -225,7 +225,7 @@ class GroupClientTest {
     }
 
     @Test
-    void operationsThatFoundNoRoomInTheAnswerAreAskedAgainUnderTheirOwnNumbers() {
+    void operationsWhoseResultsDidNotFitAreResentUnderTheirOwnNumbers() {
         GroupClient client = client(OPTIONS.withLingerMicros(1));
         List<CompletableFuture<Reply>> replies = submit(client, 4);
         ByteString answer = Replies.reply(ALICE.id(), 1, Reply.done("a"), Reply.done("b"), AHEAD, AHEAD);
@@ -237,7 +237,7 @@ class GroupClientTest {
         assertEquals(3, again.firstOperation());
         assertEquals(3, again.floor());
         assertEquals(2, again.operations().size());
-        client.receive(3, Replies.signed(3, 1, answer)); // comes late
+        client.receive(3, Replies.signed(3, 1, answer)); // This answer comes late.
         answer(client, 3, "c", "d");
         assertEquals("d", replies.get(3).join().text());
         assertEquals(List.of(), client.faults());
@@ -256,7 +256,7 @@ class GroupClientTest {
     }
 
     @Test
-    void nobodyIsToldThatAnExpiredOperationHadNoEffect() {
+    void anExpiredOperationIsNeverReportedAsWithoutEffect() {
         GroupClient client = client(OPTIONS);
         CompletableFuture<Reply> reply = submit(client, 1).get(0);
         ByteString expired = Replies.reply(ALICE.id(), 1, Reply.refused(CoreStatus.EXPIRED));
@@ -267,7 +267,7 @@ class GroupClientTest {
     }
 
     @Test
-    void aForgottenResultIsNoReplyWithAnEmptyOne() {
+    void aForgottenResultIsNotMistakenForAnEmptyOne() {
         GroupClient client = client(OPTIONS);
         CompletableFuture<Reply> reply = submit(client, 1).get(0);
         ByteString forgotten = Replies.reply(ALICE.id(), 1, Reply.ended(CoreStatus.RESULT_FORGOTTEN, ByteString.EMPTY));
@@ -285,7 +285,7 @@ class GroupClientTest {
     }
 
     @Test
-    void closingFailsWhatIsSentAndWhatWaitsAndRefusesWhatComes() {
+    void closingFailsSentAndQueuedOperationsAndRefusesNewOnes() {
         GroupClient client = client(OPTIONS);
         List<CompletableFuture<Reply>> replies = submit(client, 5);
         var subscription = client.subscribe("topic", event -> {});
@@ -303,7 +303,7 @@ class GroupClientTest {
     }
 
     private GroupClient client(ClientOptions options) {
-        return group.client(options, ALICE, room);
+        return group.client(options, ALICE, budget);
     }
 
     private static List<CompletableFuture<Reply>> submit(GroupClient client, int count) {
@@ -339,7 +339,7 @@ class GroupClientTest {
                 .toList();
     }
 
-    /** So many milliseconds from now: at least so long after anything was sent. */
+    /** The time in this many milliseconds. It is at least that long after every earlier send. */
     private static long after(int millis) {
         return System.nanoTime() + millis(millis);
     }

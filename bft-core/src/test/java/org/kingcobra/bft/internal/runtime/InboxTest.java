@@ -39,7 +39,7 @@ class InboxTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1_024})
-    void aFloodingPeerUsesOnlyItsOwnRoom(int bytes) throws InterruptedException {
+    void aFloodingPeerFillsOnlyItsOwnQueue(int bytes) throws InterruptedException {
         assertTrue(IntStream.range(0, 1_000).filter(again -> put(3, bytes)).count() <= 8);
         assertTrue(put(1, 100));
         inbox.take(0);
@@ -47,7 +47,7 @@ class InboxTest {
     }
 
     @Test
-    void aReplicaDropsTheWaitingFramesOfAKeyThatHasLostItsSeat() {
+    void aReplicaDropsTheWaitingFramesOfAReplacedKey() {
         List<ClientId> keys = IntStream.range(0, 4)
                 .mapToObj(replicaId -> ContractGroup.replica(replicaId).id())
                 .toList();

@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.net.NetworkDriver;
 class ReplicaClocksTest {
     private static final List<Mount> MOUNTS = List.of(Mount.of(Counter::new));
 
-    /** As it happens when the timer has looked whether the group is closed a moment before it is. */
+    /** The group may close just after the timer has checked that it is open. */
     @Test
     void aTickThatMeetsAClosedGroupSaysNothing() {
         ReplicaGroup group = Replicas.embedded(1, MOUNTS.get(0));
@@ -33,6 +33,6 @@ class ReplicaClocksTest {
         ReplicaClocks clocks = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT);
         group.close();
         assertDoesNotThrow(() -> clocks.onTimer(System.nanoTime() + TimeUnit.DAYS.toNanos(1)));
-        assertThrows(GroupClosedException.class, clocks::reportNow); // whoever asks for it is told
+        assertThrows(GroupClosedException.class, clocks::reportNow); // A direct caller gets the exception.
     }
 }

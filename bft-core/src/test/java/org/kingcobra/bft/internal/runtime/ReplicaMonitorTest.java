@@ -57,7 +57,7 @@ class ReplicaMonitorTest {
     }
 
     @Test
-    void aProofCountsUntilTheSeatHasAnotherKey() {
+    void aProofCountsUntilTheReplicaHasAnotherKey() {
         monitor.configured(Map.of(7, Identities.wellKnown("old").id()));
         monitor.note(2, Conduct.SUSPICION);
         monitor.note(7, Conduct.PROOF);

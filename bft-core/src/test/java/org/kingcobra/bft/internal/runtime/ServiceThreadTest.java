@@ -35,7 +35,7 @@ class ServiceThreadTest {
     }
 
     @Test
-    void whatIsThrownReachesTheEngine() {
+    void anExceptionOfTheExecutionReachesTheEngine() {
         for (int bytes : List.of(1, 1_000_000)) {
             assertThrows(
                     OutOfMemoryError.class,

@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.kingcobra.bft.model.Digest;
 
-/** A proposed value, taken apart by our own total decoder before the artifact sees it. */
+/** A proposed value. Our own decoder, which never throws, parses it before the artifact sees it. */
 record ArtifactBatch(List<Slice> slices) {
     /** The artifact's builder reserves four bytes too many and leaves them zero. */
     private static final int PADDING_BYTES = Integer.BYTES;
 
-    /** One envelope within the encoded batch, under the name its proposer claims for it. */
+    /** One envelope within the encoded batch, with the id that its proposer claims for it. */
     static final class Slice {
         private final EnvelopeId id;
         private final byte[] batch;
@@ -47,19 +47,19 @@ record ArtifactBatch(List<Slice> slices) {
             return Arrays.equals(batch, offset, offset + length, envelope, 0, envelope.length);
         }
 
-        boolean isNamedRightly() {
+        boolean hasCorrectId() {
             return EnvelopeId.of(batch, offset, length).equals(id);
         }
     }
 
-    /** The most that a batch may hold. */
+    /** The size limits of a batch. */
     record Limits(int envelopes, int envelopeBytes) {}
 
-    /** Nothing, if any byte is not as the artifact's own builder writes it around requests of ours. */
+    /** Empty if any byte differs from the encoding that the artifact's own builder gives to our requests. */
     static Optional<ArtifactBatch> parse(byte[] value, Limits limits) {
         ByteBuffer in = ByteBuffer.wrap(value);
         try {
-            in.getLong(); // the leader's clock: decides nothing here
+            in.getLong(); // The leader's clock is ignored.
             int nonces = in.getInt();
             int count = in.getInt();
             if (nonces != 0 || count < 1 || count > limits.envelopes()) {
@@ -115,9 +115,8 @@ record ArtifactBatch(List<Slice> slices) {
     }
 
     /**
-     * The name of an envelope: the first 128 bits of its SHA-256. The artifact names a request by (sender, session, sequence,
-     * operation); all four are cut from this id, so a request has one name at every replica, in whatever order they meet, and no
-     * table assigns it.
+     * The id of an envelope: the first 128 bits of its SHA-256. The artifact identifies a request by sender, session,
+     * sequence and operation. All four are cut from this id, so every replica derives the same values without a table.
      */
     record EnvelopeId(long high, long low) {
         static final int DIGEST_BYTES = 32;
@@ -166,15 +165,17 @@ record ArtifactBatch(List<Slice> slices) {
 
     /** An envelope in the artifact's wire form, encoded once and shared by all replicas of the group. */
     static final class Request {
-        /** sender, view, type, session, sequence, operation, reply server, length. */
+        /** The header holds sender, view, type, session, sequence, operation, reply server and length. */
         static final int HEADER_BYTES = 8 * Integer.BYTES;
 
-        /** The group is never reconfigured: it lives and dies in its first view. */
+        /** The group is never reconfigured, so it stays in its first view. */
         static final int VIEW = 0;
 
         static final int NO_REPLY_SERVER = -1;
 
-        /** What a new leader proposes when it has nothing to order: the artifact cannot decide an empty batch. */
+        /**
+         * A new leader proposes this when it has nothing to order, because the artifact cannot decide an empty batch.
+         */
         static final Request NO_OP = of(new byte[0]);
 
         private final EnvelopeId id;
@@ -215,7 +216,10 @@ record ArtifactBatch(List<Slice> slices) {
         }
     }
 
-    /** External validity of a proposed value: every envelope in it is well-formed, rightly named, and one that this replica admits. */
+    /**
+     * External validity of a proposed value: each envelope is well-formed, has the right id, and is admitted by this
+     * replica.
+     */
     static final class Validity {
         private final ArtifactBatch.Limits limits;
         private final ArtifactPool pool;
@@ -233,7 +237,7 @@ record ArtifactBatch(List<Slice> slices) {
         }
 
         private boolean holdsFor(ArtifactBatch.Slice slice) {
-            return pool.knows(slice) || (slice.isNamedRightly() && (slice.isNoOp() || admits.test(slice.envelope())));
+            return pool.knows(slice) || (slice.hasCorrectId() && (slice.isNoOp() || admits.test(slice.envelope())));
         }
     }
 }

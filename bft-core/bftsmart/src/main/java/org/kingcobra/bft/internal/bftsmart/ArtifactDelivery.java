@@ -5,40 +5,43 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 
 /**
- * The last gate before execution, and the second line of defence: the bytes that are executed are those whose SHA-256 a quorum
- * accepted, and none is skipped or repeated. Runs on the artifact's delivery thread.
+ * The last check before execution, and the second line of defence. It executes only bytes whose SHA-256 a quorum has
+ * accepted, and it skips or repeats no batch. It runs on the artifact's delivery thread.
  */
 final class ArtifactDelivery {
     private final OrderedReplica application;
     private final ArtifactBatch.Limits limits;
     private final Certificates certificates;
-    private final Lifeline lifeline;
+    private final ReplicaControl control;
     private long executed;
 
     ArtifactDelivery(
-            OrderedReplica application, ArtifactBatch.Limits limits, Certificates certificates, Lifeline lifeline) {
+            OrderedReplica application,
+            ArtifactBatch.Limits limits,
+            Certificates certificates,
+            ReplicaControl control) {
         this.application = application;
         this.limits = limits;
         this.certificates = certificates;
-        this.lifeline = lifeline;
+        this.control = control;
     }
 
     void execute(CertifiedDecision decision) {
-        if (lifeline.isCut()) {
+        if (control.isHalted()) {
             return;
         }
         if (decision.getCID() != executed) {
-            lifeline.halt("the artifact skipped from batch " + executed + " to batch " + (decision.getCID() + 1));
+            control.halt("the artifact skipped from batch " + executed + " to batch " + (decision.getCID() + 1));
             return;
         }
         if (!certificates.proves(decision)) {
-            lifeline.halt("no quorum accepted what it holds as batch " + (executed + 1)
+            control.halt("no quorum has accepted its copy of batch " + (executed + 1)
                     + ": the leader proposed different batches to different replicas");
             return;
         }
         Optional<ArtifactBatch> batch = ArtifactBatch.parse(decision.getDecision(), limits);
         if (batch.isEmpty()) {
-            lifeline.halt("a malformed batch was decided as batch " + (executed + 1));
+            control.halt("a malformed batch was decided as batch " + (executed + 1));
             return;
         }
         executed++;
@@ -46,26 +49,26 @@ final class ArtifactDelivery {
         certificates.executed(decision.getCID());
     }
 
-    // callback boundary: whatever escapes the application must stop this replica, and would vanish in the artifact
+    // A callback boundary: any failure of the application must stop this replica, and the artifact would swallow it.
     @SuppressWarnings("IllegalCatch")
     private void deliver(DecidedBatch batch) {
         try {
             application.deliver(batch);
-            application.unfinished().forEach(envelope -> lifeline.orderAgain(envelope.toByteArray()));
+            application.unfinished().forEach(envelope -> control.orderAgain(envelope.toByteArray()));
         } catch (Throwable e) {
-            lifeline.halt("the execution of batch " + batch.sequence() + " failed: " + e);
+            control.halt("the execution of batch " + batch.sequence() + " failed: " + e);
         }
     }
 
-    /** Whether a replica may still act, how a part of it that noticed harm stops the whole, and how work comes back. */
-    interface Lifeline {
-        /** From then on it neither executes nor processes anything. */
-        boolean isCut();
+    /** Lets the parts of a replica stop it, check whether it has stopped, and resubmit an envelope. */
+    interface ReplicaControl {
+        /** Whether the replica has stopped. It then executes and processes nothing. */
+        boolean isHalted();
 
-        /** Fail-stop: idempotent, does not wait, may be called by any thread of the replica. */
+        /** Stops the replica. The call is idempotent and does not wait, and any thread of the replica may make it. */
         void halt(String reason);
 
-        /** An envelope that was ordered is to be ordered again. */
+        /** Submits an ordered envelope for ordering again. */
         default void orderAgain(byte[] envelope) {}
     }
 }

@@ -20,32 +20,33 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 
 /**
- * Requests that wait for their order at one replica, keyed by {@link EnvelopeId}; stands in for the artifact's table of clients,
- * which counts sequences per client, scans lists and never forgets. Bounded: what does not fit is dropped, its client retries.
+ * The pending requests of one replica, by {@link EnvelopeId}. It replaces the artifact's table of clients, which counts
+ * sequences per client, scans lists and never forgets. The pool is bounded: a request that does not fit is dropped, and
+ * its client retries.
  *
- * <p>An id stays known for {@link Limits#duplicateMillis} after its request was ordered, for the copies of it that are still
- * under way; a later retry is ordered again, and whoever executes answers it from memory.
+ * <p>An id stays known for {@link Limits#duplicateMillis} after its request was ordered, so that copies in flight are
+ * dropped. A later retry is ordered again, and the executor answers it from memory.
  */
 final class ArtifactPool extends ClientsManager {
     private static final int ORDERED_IDS_MAX = 1 << 14;
 
-    /** What a request takes in memory beside its envelope, which it holds twice: as it is, and as it goes over a link. */
+    /** The memory of a request beside its envelope. The envelope counts twice: as it is, and in its wire form. */
     private static final int REQUEST_OVERHEAD_BYTES = 512;
 
-    /** No request: the artifact wakes whoever proposes only for something that the pool takes. */
+    /** A dummy request. The artifact wakes its proposer only when the pool takes a request. */
     private static final TOMMessage WAKE_UP = Request.NO_OP.message();
 
-    /** The most that one replica holds, and the most that it proposes at once. */
+    /** The limits of one replica's pool, and of one proposal. */
     record Limits(long waitingBytes, int batchEnvelopes, long batchBytes, long duplicateMillis) {}
 
-    /** What it asks of the replica around it: the last instance that was decided, to wake who proposes, and a clock. */
-    record Surroundings(IntSupplier lastDecided, Runnable wakeProposer, LongSupplier nanoClock) {
-        static Surroundings of(TOMLayer layer) {
-            return new Surroundings(layer::getLastExec, () -> layer.requestReceived(WAKE_UP), System::nanoTime);
+    /** The pool's access to its replica: the last decided instance, a way to wake the proposer, and a clock. */
+    record ReplicaAccess(IntSupplier lastDecided, Runnable wakeProposer, LongSupplier nanoClock) {
+        static ReplicaAccess of(TOMLayer layer) {
+            return new ReplicaAccess(layer::getLastExec, () -> layer.requestReceived(WAKE_UP), System::nanoTime);
         }
     }
 
-    private final Surroundings surroundings;
+    private final ReplicaAccess replica;
     private final Limits limits;
     private final Predicate<byte[]> admits;
     private final NeverStuckLock unlockable = new NeverStuckLock();
@@ -56,23 +57,26 @@ final class ArtifactPool extends ClientsManager {
     private int proposed;
     private int decisions;
 
-    ArtifactPool(Surroundings surroundings, Limits limits, Predicate<byte[]> admits) {
-        super(null, null, bytes -> true); // what would use them is overridden, all of it
-        this.surroundings = surroundings;
+    ArtifactPool(ReplicaAccess replica, Limits limits, Predicate<byte[]> admits) {
+        super(null, null, bytes -> true); // All methods that would use these arguments are overridden.
+        this.replica = replica;
         this.limits = limits;
         this.admits = admits;
     }
 
-    /** {@code fromClient}: handed in, forwarded or part of a STOP; otherwise part of a proposal that the guard has let through. */
+    /**
+     * {@code fromClient} is true for a request that was submitted, forwarded or part of a STOP. Otherwise the request
+     * is part of a proposal that the guard has accepted.
+     */
     @Override
-    @SuppressWarnings("ReferenceEquality") // a replica can forward an equal message, but not this one
+    @SuppressWarnings("ReferenceEquality") // A replica can forward an equal message, but not this instance.
     public boolean requestReceived(TOMMessage request, boolean fromClient, @Nullable ServerCommunicationSystem unused) {
         if (!fromClient || request == WAKE_UP) {
             return true;
         }
         EnvelopeId id = EnvelopeId.of(request);
         byte[] envelope = request.getContent();
-        if (envelope == null || envelope.length == 0 || !hasRoomFor(id, envelope.length) || !admits.test(envelope)) {
+        if (envelope == null || envelope.length == 0 || !isNewAndFits(id, envelope.length) || !admits.test(envelope)) {
             return false;
         }
         lock.lock();
@@ -80,7 +84,7 @@ final class ArtifactPool extends ClientsManager {
             if (orderedAtNanos.containsKey(id) || waiting.putIfAbsent(id, request) != null) {
                 return false;
             }
-            request.receptionTime = surroundings.nanoClock().getAsLong();
+            request.receptionTime = replica.nanoClock().getAsLong();
             request.alreadyProposed = false;
             waitingBytes += memoryBytes(envelope.length);
             return true;
@@ -89,7 +93,7 @@ final class ArtifactPool extends ClientsManager {
         }
     }
 
-    /** A request that was ordered may come again at once. */
+    /** Lets an ordered request be submitted again at once. */
     void forgetOrdered(EnvelopeId id) {
         lock.lock();
         try {
@@ -99,12 +103,12 @@ final class ArtifactPool extends ClientsManager {
         }
     }
 
-    /** Before the costly check of a signature: whether the request is new and fits. */
-    private boolean hasRoomFor(EnvelopeId id, int bytes) {
-        long now = surroundings.nanoClock().getAsLong();
+    /** Whether the request is new and fits. This runs before the costly signature check. */
+    private boolean isNewAndFits(EnvelopeId id, int bytes) {
+        long now = replica.nanoClock().getAsLong();
         lock.lock();
         try {
-            forgetOrderedLongBefore(now); // here as well, or a retry would wait for others' requests to be ordered
+            forgetOrderedLongBefore(now); // Otherwise a retry would wait until other requests are ordered.
             return !waiting.containsKey(id)
                     && !orderedAtNanos.containsKey(id)
                     && (waiting.isEmpty() || waitingBytes + memoryBytes(bytes) <= limits.waitingBytes());
@@ -117,7 +121,7 @@ final class ArtifactPool extends ClientsManager {
         return REQUEST_OVERHEAD_BYTES + 2L * envelopeBytes;
     }
 
-    /** Whether these very bytes were admitted when they came in. */
+    /** Whether exactly these bytes were admitted on arrival. */
     boolean knows(ArtifactBatch.Slice slice) {
         lock.lock();
         try {
@@ -157,23 +161,26 @@ final class ArtifactPool extends ClientsManager {
     }
 
     /**
-     * Whether the leader may propose. The artifact asks it to a moment before it accounts for what was decided: it would propose
-     * that again, so the answer is no, and {@link #requestsOrdered} wakes it.
+     * Whether the leader may propose. The artifact asks just before it reports a decision, and would then propose the
+     * decided requests again. So the answer is no until {@link #requestsOrdered} wakes the proposer.
      */
     @Override
     public boolean havePendingRequests() {
         lock.lock();
         try {
-            return decisions > surroundings.lastDecided().getAsInt() && waiting.size() > proposed;
+            return decisions > replica.lastDecided().getAsInt() && waiting.size() > proposed;
         } finally {
             lock.unlock();
         }
     }
 
-    /** One call for each decision. Whatever was proposed and not decided may be proposed again: one instance runs at a time. */
+    /**
+     * The artifact calls this once for each decision. Undecided proposals may then be proposed again, because one
+     * instance runs at a time.
+     */
     @Override
     public void requestsOrdered(TOMMessage[] requests) {
-        long now = surroundings.nanoClock().getAsLong();
+        long now = replica.nanoClock().getAsLong();
         boolean more;
         lock.lock();
         try {
@@ -194,11 +201,11 @@ final class ArtifactPool extends ClientsManager {
             lock.unlock();
         }
         if (more) {
-            surroundings.wakeProposer().run(); // takes the lock under which havePendingRequests is called
+            replica.wakeProposer().run(); // This takes the lock under which havePendingRequests is called.
         }
     }
 
-    /** Looks at what it forgets and at one more. */
+    /** Forgets the expired ids. It visits only those and one more. */
     private void forgetOrderedLongBefore(long now) {
         long nanos = now - TimeUnit.MILLISECONDS.toNanos(limits.duplicateMillis());
         Iterator<Map.Entry<EnvelopeId, Long>> oldest = orderedAtNanos.entrySet().iterator();
@@ -216,14 +223,14 @@ final class ArtifactPool extends ClientsManager {
         while (proposed > 0 && requests.hasNext()) {
             TOMMessage request = requests.next();
             if (!request.alreadyProposed) {
-                break; // proposals are taken from the front
+                break; // Proposals are taken from the front.
             }
             request.alreadyProposed = false;
         }
         proposed = 0;
     }
 
-    /** How many decisions were accounted for. */
+    /** The number of decisions that the artifact has reported. */
     int decisions() {
         lock.lock();
         try {
@@ -268,7 +275,7 @@ final class ArtifactPool extends ClientsManager {
         }
     }
 
-    /** May be unlocked by a thread that does not hold it: the pool has a lock of its own, and no caller may fail on this one. */
+    /** A lock that any thread may unlock without failing. The pool has its own lock, so this one guards nothing. */
     private static final class NeverStuckLock extends ReentrantLock {
         @Override
         public void unlock() {

@@ -19,7 +19,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Validity;
-import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.Lifeline;
+import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.ReplicaControl;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.ArtifactView;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.FreshKeys;
@@ -30,16 +30,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One replica's artifact, from the opening of its port to the end of its last thread. */
-final class ArtifactReplica implements Lifeline {
+final class ArtifactReplica implements ReplicaControl {
     private static final Logger LOG = LoggerFactory.getLogger(ArtifactReplica.class);
 
-    /** No replica has this id: its connection is turned away. */
-    private static final int STRANGER = -2;
+    /** No replica has this id, so a connection with it is refused. */
+    private static final int UNKNOWN_REPLICA = -2;
 
     private static final int WAKE_MILLIS = 1_000;
 
-    /** How long a proposal may be missing that others vote for, before they are asked; well below the leader's timeout. */
-    private static final long PATIENCE_MILLIS_MIN = 20;
+    /**
+     * The least time that a proposal may be missing before its voters are asked for it. It is well below the leader
+     * timeout.
+     */
+    private static final long FETCH_DELAY_MILLIS_MIN = 20;
 
     private static final long DUPLICATE_MILLIS_MAX = 500;
 
@@ -53,18 +56,18 @@ final class ArtifactReplica implements Lifeline {
     private final Certificates certificates;
     private final ArtifactDelivery delivery;
     private final ReplicaThreads threads;
-    private final AtomicBoolean cut = new AtomicBoolean();
+    private final AtomicBoolean halted = new AtomicBoolean();
     private volatile @Nullable Artifact artifact;
     private volatile @Nullable Thread halting;
 
-    /** What the artifact consists of, once built. */
+    /** The parts of the built artifact. */
     private record Artifact(TOMLayer layer, ArtifactView membership, ArtifactPool pool) {
         ServersCommunicationLayer links() {
             return layer.getCommunication().getServersConn();
         }
     }
 
-    /** What all replicas of a group share. */
+    /** The settings that all replicas of a group share. */
     record Group(GroupSize size, EngineSettings settings, Addresses addresses, FreshKeys keys) {}
 
     ArtifactReplica(int index, OrderedReplica application, Group group) {
@@ -80,7 +83,7 @@ final class ArtifactReplica implements Lifeline {
         this.threads = new ReplicaThreads(index, this::threadDied);
     }
 
-    /** Builds the artifact and opens its port; dials nobody. */
+    /** Builds the artifact and opens its port, without dialling any peer. */
     void open() throws EngineStartException {
         threads.call("open its port", () -> {
             ArtifactView membership = new ArtifactView(index, ArtifactSettings.of(index, size, addresses, keys));
@@ -97,7 +100,7 @@ final class ArtifactReplica implements Lifeline {
         });
     }
 
-    /** When every replica has dialled: shuts the port, which nobody needs any more. */
+    /** Closes the port after every replica has dialled. */
     void shutPort() throws EngineStartException {
         List<Thread> listeners = listeners();
         threads.call("shut its port", () -> {
@@ -125,8 +128,8 @@ final class ArtifactReplica implements Lifeline {
     private void wakeListener() {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), addresses.listeningPort(index))) {
             socket.setSoTimeout(WAKE_MILLIS);
-            new DataOutputStream(socket.getOutputStream()).writeInt(STRANGER);
-            socket.getInputStream().read(); // until it hangs up
+            new DataOutputStream(socket.getOutputStream()).writeInt(UNKNOWN_REPLICA);
+            socket.getInputStream().read(); // This waits until the listener closes the connection.
         } catch (IOException e) {
             LOG.debug("the listener of replica {} had gone already", index, e);
         }
@@ -134,18 +137,18 @@ final class ArtifactReplica implements Lifeline {
 
     /** Called back from within {@link #open}, before any of the artifact's threads reads a message. */
     private void equip(TOMLayer built, ArtifactView membership) {
-        built.md = Digest.newSha256(); // it would agree upon MD5 digests
+        built.md = Digest.newSha256(); // The artifact's default is MD5.
         LeaderWatch watch = new LeaderWatch(built, settings.leaderTimeoutMillis());
         built.requestsTimer = watch;
         QueueBytes bytes = QueueBytes.ofThisMachine(size.n());
         ArtifactPool pool =
-                new ArtifactPool(ArtifactPool.Surroundings.of(built), poolLimits(bytes), application::admits);
+                new ArtifactPool(ArtifactPool.ReplicaAccess.of(built), poolLimits(bytes), application::admits);
         artifact = new Artifact(built, membership, pool);
         Validity validity = new Validity(batchLimits, pool, application::admits);
         certificates.linked(built.getCommunication().getServersConn());
-        Guard.Parts parts = new Guard.Parts(pool, watch, validity, certificates, this);
-        long patienceMillis = Math.max(PATIENCE_MILLIS_MIN, settings.leaderTimeoutMillis() / 4);
-        new Guard(built, size, parts, bytes, patienceMillis).takeSeat();
+        Guard.Collaborators collaborators = new Guard.Collaborators(pool, watch, validity, certificates, this);
+        long fetchDelayMillis = Math.max(FETCH_DELAY_MILLIS_MIN, settings.leaderTimeoutMillis() / 4);
+        new Guard(built, size, collaborators, bytes, fetchDelayMillis).install();
     }
 
     private ArtifactPool.Limits poolLimits(QueueBytes bytes) {
@@ -157,7 +160,7 @@ final class ArtifactReplica implements Lifeline {
     }
 
     void submit(Request request) {
-        if (!isCut()) {
+        if (!isHalted()) {
             artifact().layer().requestReceived(request.message());
         }
     }
@@ -170,13 +173,13 @@ final class ArtifactReplica implements Lifeline {
     }
 
     @Override
-    public boolean isCut() {
-        return cut.get();
+    public boolean isHalted() {
+        return halted.get();
     }
 
     @Override
     public void halt(String reason) {
-        if (!cut.compareAndSet(false, true)) {
+        if (!halted.compareAndSet(false, true)) {
             return;
         }
         LOG.warn("replica {} stops: {}", index, reason);
@@ -190,9 +193,9 @@ final class ArtifactReplica implements Lifeline {
         thread.start();
     }
 
-    /** Stops at once, as a crash would; returns when nothing of it runs. */
+    /** Stops at once, as in a crash, and returns when all its threads have ended. */
     void stop() {
-        cut.set(true);
+        halted.set(true);
         shutDown();
         Thread other = halting;
         if (other != null && other != Thread.currentThread()) {
@@ -201,45 +204,44 @@ final class ArtifactReplica implements Lifeline {
     }
 
     private void threadDied(Thread thread, Throwable cause) {
-        if (isCut()) {
-            LOG.debug("thread {} of replica {} ended by", thread.getName(), index, cause);
+        if (isHalted()) {
+            LOG.debug("thread {} of replica {} ended with an exception", thread.getName(), index, cause);
         } else if (thread.getName().contains(" for ")) {
-            LOG.warn(
-                    "replica {} lost a link: {}",
-                    index,
-                    thread.getName(),
-                    cause); // the peer's doing, and the peer's loss
+            LOG.warn("replica {} lost a link: {}", index, thread.getName(), cause); // Only this peer's link is lost.
         } else {
             halt("its thread " + thread.getName() + " died of " + cause);
         }
     }
 
     private void shutDown() {
-        addresses.allHaveMet(); // whoever is still dialling is refused
-        if (!threads.end(this::hangUp)) {
+        addresses.markConnected(); // Further attempts to dial are refused.
+        if (!threads.end(this::signalShutdown)) {
             LOG.warn("replica {} left threads behind: {}", index, threads.alive());
         }
     }
 
-    /** The artifact signals each of its threads once, and misses one that is not waiting yet: to be repeated until all end. */
-    private void hangUp() {
+    /**
+     * The artifact signals each thread once, and misses one that is not waiting yet. So this is repeated until all have
+     * ended.
+     */
+    private void signalShutdown() {
         Artifact built = artifact;
         if (built != null) {
             built.membership().listAll();
             built.links().shutdown();
             if (!listeners().isEmpty()) {
-                wakeListener(); // a start has failed half-way; it would wait for ten seconds
+                wakeListener(); // After a failed start the listener would wait for ten seconds.
             }
-            built.layer().shutdown(); // ends in an exception at the client port, which was never opened
+            built.layer().shutdown(); // This ends in an exception at the client port, which was never opened.
         }
     }
 
-    /** For tests that play this replica's Byzantine part. */
+    /** For tests that make this replica Byzantine. */
     TOMLayer layer() {
         return artifact().layer();
     }
 
-    /** For tests that look whether it is open. */
+    /** For tests that check whether the port is open. */
     int port() {
         return addresses.listeningPort(index);
     }
@@ -276,12 +278,12 @@ final class ArtifactReplica implements Lifeline {
         private static final class NoReplies implements Replier {
             @Override
             public void setReplicaContext(ReplicaContext context) {
-                // not needed
+                // The context is not needed.
             }
 
             @Override
             public void manageReply(TOMMessage request, MessageContext context) {
-                // who executes replies
+                // The executor sends the replies.
             }
         }
     }

@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.GroupSize;
 
 /** The artifact's configuration, in memory. */
 final class ArtifactSettings {
-    /** Never reached: how far a replica may fall behind is the guard's to decide, state is never transferred. */
+    /** A mark that is never reached. The guard decides how far a replica may lag, and state is never transferred. */
     private static final String NEVER = Integer.toString(1 << 30);
 
     /** Messages queued for one peer or from all peers. */
@@ -40,7 +40,7 @@ final class ArtifactSettings {
     }
 
     private static Properties properties(GroupSize size) {
-        Properties properties = new Properties(); // the artifact takes out what it reads
+        Properties properties = new Properties(); // The artifact removes the properties that it reads.
         properties.putAll(Map.of(
                 "system.servers.num",
                 Integer.toString(size.n()),
@@ -62,7 +62,7 @@ final class ArtifactSettings {
                 Integer.toString(Integer.MAX_VALUE)));
         properties.putAll(Map.of(
                 "system.totalordermulticast.timeout",
-                "0", // LeaderWatch instead
+                "0", // LeaderWatch replaces this timer.
                 "system.totalordermulticast.state_transfer",
                 "false",
                 "system.totalordermulticast.highMark",
@@ -76,12 +76,15 @@ final class ArtifactSettings {
         return properties;
     }
 
-    /** Nobody uses its port for clients, so it stays shut: it opens only if the MAC algorithm for clients exists. */
+    /** Keeps the unused client port closed. The artifact opens it only if the MAC algorithm for clients exists. */
     private static void refuseClients(TOMConfiguration configuration) {
         set(Configuration.class, "hmacAlgorithm", configuration, "no port for clients");
     }
 
-    /** For what no setting reaches: on the module path too, since a jar without a descriptor opens all its packages. */
+    /**
+     * Sets a field that no setting reaches. It works on the module path too, because a jar without a descriptor opens
+     * all its packages.
+     */
     static void set(Class<?> owner, String name, Object target, Object value) {
         try {
             Field field = owner.getDeclaredField(name);
@@ -94,8 +97,8 @@ final class ArtifactSettings {
     }
 
     /**
-     * Where the replicas of one group find each other while they meet. Later nobody is found any more: a link that breaks stays
-     * broken, as no crashed replica comes back, and a port that was left may by then belong to somebody else.
+     * The addresses of a group's replicas while they connect. Afterwards no address resolves, so a broken link stays
+     * broken. A crashed replica never returns, and another process may have taken its port.
      */
     static final class Addresses extends HostsConfig {
         private static final String LOOPBACK = "127.0.0.1";
@@ -103,7 +106,7 @@ final class ArtifactSettings {
         /** Nothing listens on port 0: dialling it is refused. */
         private static final int NOWHERE = 0;
 
-        private volatile boolean met;
+        private volatile boolean isConnected;
 
         /** Takes one free port for each replica. Another process may take one before the replica does; then the start is repeated. */
         static Addresses free(int replicas) throws IOException {
@@ -113,7 +116,7 @@ final class ArtifactSettings {
                 for (int replica = 0; replica < replicas; replica++) {
                     ServerSocket socket = new ServerSocket(0);
                     held.add(socket);
-                    // the artifact listens for replicas one above the port that is configured for clients
+                    // The artifact listens for replicas on the port after the configured client port.
                     addresses.add(replica, LOOPBACK, socket.getLocalPort() - 1);
                 }
             } finally {
@@ -124,24 +127,25 @@ final class ArtifactSettings {
             return addresses;
         }
 
-        void allHaveMet() {
-            met = true;
+        void markConnected() {
+            isConnected = true;
         }
 
-        /** For whoever must wake a listener or look at its port. */
+        /** The real port, for waking a listener or checking that it is closed. */
         int listeningPort(int replica) {
             return super.getServerToServerPort(replica);
         }
 
         @Override
         public int getServerToServerPort(int replica) {
-            return met ? NOWHERE : super.getServerToServerPort(replica);
+            return isConnected ? NOWHERE : super.getServerToServerPort(replica);
         }
     }
 
     /**
-     * The group as one replica's artifact sees it. While the replicas meet it shows the artifact only whom it should act upon: the
-     * artifact connects to everybody listed, and closes everybody listed, as one with opening and closing its own port.
+     * The group as one replica's artifact sees it. When the artifact opens or closes its port, it also connects to or
+     * disconnects from all listed replicas. So during the start this view lists only the replicas that it should act
+     * on.
      */
     static final class ArtifactView extends ServerViewController {
         private static final int[] NOBODY = new int[0];
@@ -154,12 +158,14 @@ final class ArtifactSettings {
             this.replica = replica;
         }
 
-        /** Its port can be opened without dialling anybody, or closed without hanging up on anybody. */
+        /** Lets the artifact open or close its port without touching any link. */
         void listNobody() {
             listed = NOBODY;
         }
 
-        /** Those whom it is to dial; the others dial it, and the artifact makes no half-open link to wait for them. */
+        /**
+         * Lists the replicas that it must dial. The others dial it, and the artifact keeps no half-open link for them.
+         */
         void listLower() {
             listed = IntStream.range(0, replica).toArray();
         }
@@ -171,11 +177,11 @@ final class ArtifactSettings {
         @Override
         public int[] getCurrentViewAcceptors() {
             int[] now = listed;
-            return now == null ? NOBODY : now; // the artifact's constructor asks before the field is set
+            return now == null ? NOBODY : now; // The artifact's constructor calls this before the field is set.
         }
     }
 
-    /** Keys for the links between the replicas of one group, made for it and forgotten with it. */
+    /** The keys of the links between one group's replicas. They are generated for the group and never stored. */
     static final class FreshKeys implements RsaKeyLoader {
         private static final int RSA_BITS = 2_048;
 

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Proposals and votes that cannot be processed yet, and the votes that were: the first of each sender only, within a window of
- * instances and a number of bytes. Confined to the protocol thread.
+ * The proposals and votes that cannot be processed yet, and the votes that were counted. It keeps only the first of
+ * each sender, within a window of instances and a byte limit. Only the protocol thread uses it.
  */
 final class Ballots {
-    /** How many instances ahead of its own a replica listens. */
+    /** The number of instances ahead of its own for which a replica keeps messages. */
     static final int WINDOW_INSTANCES = 1_000;
 
     private final TreeMap<Integer, Ballot> ballots = new TreeMap<>();
@@ -23,15 +23,18 @@ final class Ballots {
     private long heldBytes;
     private int next;
 
-    /** @param heldBytesMax for proposals whose turn has not come; one that does not fit is fetched when it does */
+    /**
+     * @param heldBytesMax the limit for proposals of later instances. A proposal that does not fit is fetched when its
+     *     turn comes
+     */
     Ballots(long heldBytesMax) {
         this.heldBytesMax = heldBytesMax;
     }
 
-    /** Which vote this is; there is no second one. */
+    /** The identity of a vote. Only the first vote in a slot counts. */
     record Slot(int sender, int epoch, int type) {}
 
-    /** One instance. */
+    /** The messages of one instance. */
     private static final class Ballot {
         private final Map<Integer, ConsensusMessage> proposals = new LinkedHashMap<>();
         private final Map<Slot, ConsensusMessage> votes = new LinkedHashMap<>();
@@ -60,7 +63,7 @@ final class Ballots {
         return Optional.ofNullable(proposal);
     }
 
-    /** The next vote for this very digest; it counts from now on, and no other of its sender does. */
+    /** Takes the next vote for this digest. No other vote of its sender counts afterwards. */
     Optional<ConsensusMessage> takeVote(int instance, int epoch, byte[] digest) {
         Ballot ballot = ballots.get(instance);
         if (ballot == null) {
@@ -88,7 +91,7 @@ final class Ballots {
         return votes;
     }
 
-    /** How many replicas have voted in later instances, so that they have left this one. */
+    /** The number of replicas that have voted in later instances, and so have left this one. */
     long sendersBeyond(int instance) {
         return ballots.tailMap(instance, false).values().stream()
                 .flatMap(ballot -> ballot.votes.keySet().stream())
@@ -97,7 +100,7 @@ final class Ballots {
                 .count();
     }
 
-    /** The instance is the next one. */
+    /** Makes the instance the next one, and forgets the earlier ones. */
     void forgetBelow(int instance) {
         next = instance;
         while (!ballots.isEmpty() && ballots.firstKey() < instance) {

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group of replicas on the published BFT-SMaRt artifact, in one Java machine. What it promises is in {@link #guarantees}; why it
- * is wrapped so tightly is in docs/decisions/0004.
+ * A group of replicas on the published BFT-SMaRt artifact, in one JVM. {@link #guarantees} lists its promises, and
+ * docs/decisions/0004 explains why it is wrapped so tightly.
  */
 final class BftSmartEngine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BftSmartEngine.class);
@@ -36,7 +36,7 @@ final class BftSmartEngine implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Finds free ports; a test gives some that are taken. */
+    /** Finds free ports. A test supplies ports that are taken. */
     interface Ports {
         Addresses free(int replicas) throws IOException;
     }
@@ -60,7 +60,7 @@ final class BftSmartEngine implements AutoCloseable {
         }
     }
 
-    /** One after the other: the artifact's replicas do not reliably start at the same time. */
+    /** Starts the replicas one after the other, because the artifact does not reliably start them at the same time. */
     private void bringUp(List<OrderedReplica> applications, FreshKeys keys, Ports ports) throws EngineStartException {
         ArtifactReplica.Group group = new ArtifactReplica.Group(size, settings, freeAddresses(ports), keys);
         for (int index = 0; index < size.n(); index++) {
@@ -74,7 +74,7 @@ final class BftSmartEngine implements AutoCloseable {
         for (ArtifactReplica replica : replicas) {
             replica.shutPort();
         }
-        group.addresses().allHaveMet();
+        group.addresses().markConnected();
     }
 
     private Addresses freeAddresses(Ports ports) throws EngineStartException {

@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle;
 import org.kingcobra.bft.model.GroupSize;
 
-/** Starts groups on the published BFT-SMaRt artifact: all replicas in this Java machine, linked over the loopback interface. */
+/** Starts groups on the published BFT-SMaRt artifact: all replicas in this JVM, linked over the loopback interface. */
 public final class BftSmartProvider implements EngineProvider {
     static final String NAME = "bftsmart";
 

@@ -74,7 +74,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
                 .maximumWeight(HeapShares.ofThisMachine(n).verified())
                 .weigher((Digest digest, Envelope envelope) -> envelope.memoryBytes())
                 .concurrencyLevel(1) // Each level would have a limit of its own.
-                .expireAfterWrite(VERIFIED_KEPT) // for a copy that arrived during its execution
+                .expireAfterWrite(VERIFIED_KEPT) // This removes a copy that arrived during its execution.
                 .build();
     }
 

@@ -23,11 +23,11 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * Whether a quorum accepted the very bytes of a decision, and what this replica itself accepted.
+ * Checks that a quorum has accepted exactly the bytes of a decision, and records this replica's own ACCEPTs.
  *
- * <p>Agreement rests on two rules kept here and in {@link Guard}: a batch executes only if a quorum accepted its digest in one
- * epoch, and a correct replica accepts one digest per instance, whatever the epoch. Two quorums share a correct replica, so no
- * leader change, however unsound, makes two correct replicas execute different batches.
+ * <p>Agreement rests on two rules kept here and in {@link Guard}: a batch executes only if a quorum accepted its digest
+ * in one epoch, and a correct replica accepts one digest per instance, across all epochs. Two quorums share a correct
+ * replica, so no leader change, however unsound, makes two correct replicas execute different batches.
  */
 final class Certificates {
     private final GroupSize size;
@@ -55,7 +55,7 @@ final class Certificates {
     }
 
     void executed(int instance) {
-        accepted.remove(instance - 1); // the newest stays: a new leader's proof may cite it
+        accepted.remove(instance - 1); // The newest stays, because a new leader's proof may cite it.
     }
 
     boolean proves(CertifiedDecision decision) {
@@ -81,7 +81,8 @@ final class Certificates {
     }
 
     /**
-     * Came over the sender's own link; or is this replica's own, and it remembers it; or carries the sender's MAC for this replica.
+     * A vote is genuine if it came over its sender's link, if this replica remembers casting it, or if it carries the
+     * sender's MAC for this replica.
      */
     private boolean isGenuine(ConsensusMessage vote) {
         if (vote.getSender() == self) {
@@ -110,7 +111,7 @@ final class Certificates {
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(bare);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // nothing is written but to memory
+            throw new UncheckedIOException(e); // The stream writes only to memory.
         }
         try {
             Mac mac = Mac.getInstance(ServerConnection.MAC_ALGORITHM);

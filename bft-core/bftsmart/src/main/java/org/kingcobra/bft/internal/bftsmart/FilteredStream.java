@@ -7,20 +7,22 @@ import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes everything on to the stream beneath, except what the artifact's own code prints. */
+/** Passes all output on to the underlying stream, except the output of the artifact's own code. */
 final class FilteredStream extends PrintStream {
     private static final Logger LOG = LoggerFactory.getLogger("org.kingcobra.bft.bftsmart.artifact");
     private static final String ARTIFACT = "bftsmart.";
     private static final StackWalker STACK = StackWalker.getInstance();
 
-    private final PrintStream beneath;
+    private final PrintStream delegate;
 
-    FilteredStream(PrintStream beneath) {
-        super(beneath, false);
-        this.beneath = beneath;
+    FilteredStream(PrintStream delegate) {
+        super(delegate, false);
+        this.delegate = delegate;
     }
 
-    /** Only threads of a group are looked at closer: the others pay one comparison of thread groups. */
+    /**
+     * Only the threads of a group have their stack inspected. Other threads pay for one comparison of thread groups.
+     */
     private static boolean fromArtifact() {
         return QuietThreads.isCurrent()
                 && STACK.walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
@@ -38,42 +40,42 @@ final class FilteredStream extends PrintStream {
                 && !className.equals(FilteredStream.class.getName());
     }
 
-    private static boolean kept(@Nullable Object text) {
-        boolean kept = fromArtifact();
-        if (kept) {
+    private static boolean isDiverted(@Nullable Object text) {
+        boolean isDiverted = fromArtifact();
+        if (isDiverted) {
             LOG.debug("{}", text);
         }
-        return kept;
+        return isDiverted;
     }
 
     @Override
     public void flush() {
-        beneath.flush();
+        delegate.flush();
     }
 
     @Override
     public void close() {
         if (!fromArtifact()) {
-            beneath.close();
+            delegate.close();
         }
     }
 
     @Override
     public boolean checkError() {
-        return beneath.checkError();
+        return delegate.checkError();
     }
 
     @Override
     public void write(int octet) {
         if (!fromArtifact()) {
-            beneath.write(octet);
+            delegate.write(octet);
         }
     }
 
     @Override
     public void write(byte[] octets, int offset, int length) {
         if (!fromArtifact()) {
-            beneath.write(octets, offset, length);
+            delegate.write(octets, offset, length);
         }
     }
 
@@ -89,134 +91,134 @@ final class FilteredStream extends PrintStream {
 
     @Override
     public void print(boolean value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void print(char value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void print(int value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void print(long value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void print(float value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void print(double value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void print(char[] value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void print(@Nullable String value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void print(@Nullable Object value) {
-        if (!kept(value)) {
-            beneath.print(value);
+        if (!isDiverted(value)) {
+            delegate.print(value);
         }
     }
 
     @Override
     public void println() {
         if (!fromArtifact()) {
-            beneath.println();
+            delegate.println();
         }
     }
 
     @Override
     public void println(boolean value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
     @Override
     public void println(char value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
     @Override
     public void println(int value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
     @Override
     public void println(long value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
     @Override
     public void println(float value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
     @Override
     public void println(double value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
     @Override
     public void println(char[] value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
     @Override
     public void println(@Nullable String value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
     @Override
     public void println(@Nullable Object value) {
-        if (!kept(value)) {
-            beneath.println(value);
+        if (!isDiverted(value)) {
+            delegate.println(value);
         }
     }
 
@@ -232,40 +234,40 @@ final class FilteredStream extends PrintStream {
 
     @Override
     public PrintStream format(String format, @Nullable Object... values) {
-        if (!kept(format)) {
-            beneath.format(format, values);
+        if (!isDiverted(format)) {
+            delegate.format(format, values);
         }
         return this;
     }
 
     @Override
     public PrintStream format(@Nullable Locale locale, String format, @Nullable Object... values) {
-        if (!kept(format)) {
-            beneath.format(locale, format, values);
+        if (!isDiverted(format)) {
+            delegate.format(locale, format, values);
         }
         return this;
     }
 
     @Override
     public PrintStream append(@Nullable CharSequence text) {
-        if (!kept(text)) {
-            beneath.append(text);
+        if (!isDiverted(text)) {
+            delegate.append(text);
         }
         return this;
     }
 
     @Override
     public PrintStream append(@Nullable CharSequence text, int start, int end) {
-        if (!kept(text)) {
-            beneath.append(text, start, end);
+        if (!isDiverted(text)) {
+            delegate.append(text, start, end);
         }
         return this;
     }
 
     @Override
     public PrintStream append(char value) {
-        if (!kept(value)) {
-            beneath.append(value);
+        if (!isDiverted(value)) {
+            delegate.append(value);
         }
         return this;
     }

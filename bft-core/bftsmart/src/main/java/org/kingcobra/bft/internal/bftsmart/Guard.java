@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Validity;
-import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.Lifeline;
+import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.ReplicaControl;
 import org.kingcobra.bft.model.GroupSize;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands before the artifact's message handler and lets through only what a correct replica may have sent, when the artifact can
- * take it: a proposal when its instance is next and its batch valid, a vote when it is for the proposal at hand. All methods run
- * on the replica's protocol thread.
+ * Filters the artifact's incoming messages. It passes on only those that a correct replica may have sent, and only when
+ * the artifact can take them. A proposal passes when its instance is next and its batch is valid. A vote passes when it
+ * is for the current proposal. All methods run on the replica's protocol thread.
  */
 final class Guard extends MessageHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
@@ -34,28 +34,32 @@ final class Guard extends MessageHandler {
     private final TOMLayer layer;
     private final GroupSize size;
     private final int self;
-    private final Parts parts;
+    private final Collaborators collaborators;
     private final Ballots ballots;
     private final Retrieval retrieval;
     private final Set<Integer> farAhead = new HashSet<>();
     private @Nullable LeaderChangeRules leaderChanges;
     private long dropped;
 
-    /** What the guard consults. */
-    record Parts(
-            ArtifactPool pool, LeaderWatch watch, Validity validity, Certificates certificates, Lifeline lifeline) {}
+    /** The guard's collaborators. */
+    record Collaborators(
+            ArtifactPool pool,
+            LeaderWatch watch,
+            Validity validity,
+            Certificates certificates,
+            ReplicaControl control) {}
 
-    Guard(TOMLayer layer, GroupSize size, Parts parts, QueueBytes bytes, long patienceMillis) {
+    Guard(TOMLayer layer, GroupSize size, Collaborators collaborators, QueueBytes bytes, long fetchDelayMillis) {
         this.layer = layer;
         this.size = size;
         this.self = layer.controller.getStaticConf().getProcessId();
-        this.parts = parts;
+        this.collaborators = collaborators;
         this.ballots = new Ballots(bytes.ahead());
-        this.retrieval = new Retrieval(layer, size, ballots, bytes.kept(), patienceMillis);
+        this.retrieval = new Retrieval(layer, size, ballots, bytes.kept(), fetchDelayMillis);
     }
 
-    /** To be called before the communication system's thread runs. */
-    void takeSeat() {
+    /** Replaces the artifact's message handler. It must be called before the communication system's thread runs. */
+    void install() {
         ArtifactSettings.set(ServerCommunicationSystem.class, "messageHandler", layer.getCommunication(), this);
     }
 
@@ -63,8 +67,8 @@ final class Guard extends MessageHandler {
     @Override
     public void setTOMLayer(TOMLayer complete) {
         super.setTOMLayer(complete);
-        complete.clientsManager = parts.pool;
-        leaderChanges = new LeaderChangeRules(complete, size, parts.validity, parts.certificates);
+        complete.clientsManager = collaborators.pool;
+        leaderChanges = new LeaderChangeRules(complete, size, collaborators.validity, collaborators.certificates);
     }
 
     @Override
@@ -72,20 +76,20 @@ final class Guard extends MessageHandler {
         guarded(() -> route(message));
     }
 
-    /** Nothing arrived for {@link ServerCommunicationSystem#MESSAGE_WAIT_TIME}. */
+    /** The artifact calls this when nothing has arrived for {@link ServerCommunicationSystem#MESSAGE_WAIT_TIME}. */
     @Override
     protected void verifyPending() {
         guarded(() -> {
             advance();
-            haltIfDeceived();
-            parts.watch.look(parts.pool);
+            haltOnEquivocation();
+            collaborators.watch.checkTimeout(collaborators.pool);
         });
     }
 
-    // callback boundary: the protocol thread outlives every message
+    // A callback boundary: no message may end the protocol thread.
     @SuppressWarnings("IllegalCatch")
     private void guarded(Runnable step) {
-        if (parts.lifeline.isCut()) {
+        if (collaborators.control.isHalted()) {
             return;
         }
         try {
@@ -112,7 +116,7 @@ final class Guard extends MessageHandler {
     private void consider(ConsensusMessage message) {
         int next = layer.getLastExec() + 1;
         int ahead = message.getNumber() - next;
-        if (message.getNumber() < next || ahead < 0 || !hasItsShape(message)) {
+        if (message.getNumber() < next || ahead < 0 || !isWellFormed(message)) {
             drop(message);
             return;
         }
@@ -120,18 +124,18 @@ final class Guard extends MessageHandler {
             farAhead.add(message.getSender());
             drop(message);
             if (farAhead.size() >= size.oneCorrect()) {
-                parts.lifeline.halt("fell more than " + Ballots.WINDOW_INSTANCES + " batches behind");
+                collaborators.control.halt("it fell more than " + Ballots.WINDOW_INSTANCES + " batches behind");
             }
             return;
         }
         ballots.hold(message);
         advance();
         if (message.getType() == MessageFactory.ACCEPT) {
-            haltIfDeceived();
+            haltOnEquivocation();
         }
     }
 
-    private boolean hasItsShape(ConsensusMessage message) {
+    private boolean isWellFormed(ConsensusMessage message) {
         if (message.getValue() == null) {
             return false;
         }
@@ -146,10 +150,10 @@ final class Guard extends MessageHandler {
         };
     }
 
-    /** Lets the artifact have whatever it can take now; a decision makes room for the next instance. */
+    /** Passes on every message that the artifact can take now. After a decision it continues with the next instance. */
     private void advance() {
         boolean moved = true;
-        while (moved && !parts.lifeline.isCut() && !layer.execManager.stopped()) {
+        while (moved && !collaborators.control.isHalted() && !layer.execManager.stopped()) {
             int instance = layer.getLastExec() + 1;
             ballots.forgetBelow(instance);
             Consensus consensus = layer.execManager.getConsensus(instance);
@@ -167,7 +171,7 @@ final class Guard extends MessageHandler {
             retrieval.askIfMissing(instance);
             return false;
         }
-        if (parts.validity.holdsFor(proposal.get().getValue())) {
+        if (collaborators.validity.holdsFor(proposal.get().getValue())) {
             retrieval.keep(instance, proposal.get().getValue());
             layer.acceptor.processMessage(proposal.get());
         } else {
@@ -185,8 +189,9 @@ final class Guard extends MessageHandler {
         if (!running) {
             return false;
         }
-        if (!parts.certificates.mayAccept(instance, epoch.propValueHash)) {
-            parts.lifeline.halt("a leader change would have it accept a second batch as batch " + (instance + 1));
+        if (!collaborators.certificates.mayAccept(instance, epoch.propValueHash)) {
+            collaborators.control.halt(
+                    "a leader change would make it accept a second value for batch " + (instance + 1));
             return false;
         }
         Optional<ConsensusMessage> vote = ballots.takeVote(instance, epoch.getTimestamp(), epoch.propValueHash);
@@ -196,17 +201,18 @@ final class Guard extends MessageHandler {
         boolean completesQuorum = vote.get().getType() == MessageFactory.WRITE
                 && epoch.countWrite(epoch.propValueHash) + 1 >= size.quorum();
         if (completesQuorum) {
-            parts.certificates.accepted(instance, epoch.propValueHash); // the artifact will, within the next call
+            collaborators.certificates.accepted(
+                    instance, epoch.propValueHash); // The artifact sends its ACCEPT within the next call.
         }
         layer.acceptor.processMessage(vote.get());
         return true;
     }
 
     /**
-     * It holds another proposal than the one that was decided: seen when a quorum accepted the other, or when some correct replica
-     * accepted the other and some correct replica has left this instance.
+     * Stops the replica if it holds another proposal than the decided one. That is certain if a quorum has accepted the
+     * other. It is also assumed if f+1 replicas have accepted the other, and f+1 have left this instance.
      */
-    private void haltIfDeceived() {
+    private void haltOnEquivocation() {
         int instance = layer.getLastExec() + 1;
         Epoch epoch = layer.execManager.getConsensus(instance).getLastEpoch();
         if (epoch == null || epoch.propValueHash == null) {
@@ -220,7 +226,8 @@ final class Guard extends MessageHandler {
         boolean deceived = others >= size.quorum()
                 || (others >= size.oneCorrect() && ballots.sendersBeyond(instance) >= size.oneCorrect());
         if (deceived) {
-            parts.lifeline.halt("the leader proposed it another batch than the others as batch " + (instance + 1));
+            collaborators.control.halt(
+                    "the leader has sent it and its peers different proposals for batch " + (instance + 1));
         }
     }
 
@@ -256,13 +263,13 @@ final class Guard extends MessageHandler {
     }
 
     /**
-     * How many bytes the queues of one replica may take: its share of the heap, since all replicas of a group live in one Java machine. The
-     * artifact itself keeps each of the last four batches three times.
+     * The byte limits of one replica's queues. They are shares of the heap, because all replicas of a group run in one
+     * JVM. The artifact itself keeps three copies of each of the last four batches.
      *
-     * @param waiting requests that wait for their order
-     * @param batch envelopes that are proposed at once; a single one may be larger
-     * @param ahead proposals whose turn has not come
-     * @param kept past proposals, for those who missed them
+     * @param waiting for pending requests
+     * @param batch for the envelopes of one proposal; a single envelope may be larger
+     * @param ahead for proposals of later instances
+     * @param kept for past proposals, which other replicas may have missed
      */
     record QueueBytes(long waiting, long batch, long ahead, long kept) {
         private static final long MIB = 1L << 20;

@@ -20,8 +20,9 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Validity;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * Which STOP, STOPDATA and SYNC the artifact gets to see: the first of its kind from its sender, from whom it may come, whole, with
- * valid batches, with decisions that are proved and collected states that are signed, of this regency, and within bounds.
+ * Decides which STOP, STOPDATA and SYNC messages reach the artifact. A message must be the first of its kind from a
+ * permitted sender, complete and within bounds. Its batches must be valid, its decisions proved, and its collected
+ * states signed and of this regency.
  */
 final class LeaderChangeRules {
     private static final int NOTHING_DECIDED = -1;
@@ -127,7 +128,7 @@ final class LeaderChangeRules {
             boolean sound = one.getObject() instanceof CollectData collected
                     && collected.getPid() >= 0
                     && collected.getPid() < size.n()
-                    && collected.getCid() <= instance // else a later decision than the one named is known
+                    && collected.getCid() <= instance // Otherwise a later decision than the named one is known.
                     && layer.verifySignature(one, collected.getPid())
                     && isSound(collected, regency)
                     && replicas.add(collected.getPid());
@@ -138,7 +139,7 @@ final class LeaderChangeRules {
         return replicas.size() >= size.responsive();
     }
 
-    /** Of this regency, and each value listed once. */
+    /** Whether the collected state is of this regency, and lists each value once. */
     private boolean isSound(CollectData collected, int regency) {
         if (collected.getEts() != regency || collected.getQuorumWrites() == null || collected.getWriteSet() == null) {
             return false;
@@ -154,7 +155,7 @@ final class LeaderChangeRules {
                                 && validity.holdsFor(written.getValue()));
     }
 
-    /** What the artifact will make of a SYNC must not contradict what this replica has accepted before. */
+    /** The value that the artifact will choose from a SYNC must not contradict this replica's earlier ACCEPT. */
     private boolean mayAcceptTheOutcome(Set<SignedObject> signed, byte[] proposal, int instance, int regency) {
         HashSet<CollectData> collected = manager().selectCollects(new HashSet<>(signed), instance, regency);
         byte[] bound = manager().getBindValue(collected);

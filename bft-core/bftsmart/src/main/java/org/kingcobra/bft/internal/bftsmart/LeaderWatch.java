@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Suspects the leader when requests wait and nothing at all was decided for the timeout, which doubles until something is decided
- * again. Stands in for the artifact's timer, which never stops while any request waits and so accuses a busy leader. It has no
- * thread: the guard asks it whenever the protocol thread has nothing left to read, so a replica that is merely behind with its
- * reading accuses nobody.
+ * Suspects the leader when requests are pending and nothing was decided within the timeout. The timeout doubles until
+ * the next decision.
+ *
+ * <p>It replaces the artifact's timer, which keeps running while any request is pending and so accuses a busy leader.
+ * It has no thread: the guard calls it when the protocol thread has nothing left to read. So a replica with a backlog
+ * accuses nobody.
  */
 final class LeaderWatch extends RequestsTimer {
-    /** The requests that a suspicion names; every replica is handed all requests anyhow. */
+    /** The most requests that a suspicion names. Every replica gets all requests anyway. */
     private static final int NAMED_REQUESTS_MAX = 8;
 
     private static final int DOUBLINGS_MAX = 5;
@@ -28,14 +30,14 @@ final class LeaderWatch extends RequestsTimer {
 
     LeaderWatch(TOMLayer layer, long timeoutMillis) {
         super(layer, layer.getCommunication(), layer.controller);
-        super.shutdown(); // ends the artifact's timer thread; STOPs are repeated by timers of their own
+        super.shutdown(); // This ends the artifact's timer thread. STOPs have timers of their own.
         setTimeout(timeoutMillis);
         this.layer = layer;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
-    /** On the protocol thread, when it is idle. */
-    void look(ArtifactPool pool) {
+    /** Checks the timeout. It runs on the protocol thread when that is idle. */
+    void checkTimeout(ArtifactPool pool) {
         long now = System.nanoTime();
         List<TOMMessage> oldest = pool.oldest(NAMED_REQUESTS_MAX);
         int decisions = pool.decisions();
@@ -55,27 +57,27 @@ final class LeaderWatch extends RequestsTimer {
             layer.getSynchronizer().triggerTimeout(new ArrayList<>(oldest));
         } else if (quietNanos >= limitNanos / 2 && !forwarded) {
             forwarded = true;
-            oldest.forEach(layer::forwardRequestToLeader); // it may be the only one that was never handed them
+            oldest.forEach(layer::forwardRequestToLeader); // The leader may never have got them.
         }
     }
 
     @Override
     public void watch(TOMMessage request) {
-        // the pool knows what waits
+        // The pool tracks the pending requests.
     }
 
     @Override
     public void unwatch(TOMMessage request) {
-        // as above
+        // The pool tracks the pending requests.
     }
 
     @Override
     public void startTimer() {
-        // look() is asked instead
+        // The guard calls checkTimeout() instead.
     }
 
     @Override
     public void stopTimer() {
-        // as above
+        // There is no timer to stop.
     }
 }

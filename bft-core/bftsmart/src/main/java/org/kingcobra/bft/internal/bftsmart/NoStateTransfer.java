@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands where the artifact would recover a replica. This engine installs no state that a quorum has not certified, so a replica
- * that would need state stops instead. Every group starts empty, hence there is nothing to agree upon at the start either.
+ * Replaces the artifact's state transfer. This engine installs no state that a quorum has not certified, so a replica
+ * that would need one stops instead. Every group starts empty, so its start needs no state either.
  */
 final class NoStateTransfer implements StateManager, Recoverable {
     private static final int NOTHING_DECIDED = -1;
@@ -34,7 +34,7 @@ final class NoStateTransfer implements StateManager, Recoverable {
 
     @Override
     public void requestAppState(int consensus) {
-        halt.accept("would need the unverified state of another replica to go on after batch " + consensus);
+        halt.accept("it would need the unverified state of another replica to continue after batch " + consensus);
     }
 
     @Override
@@ -69,51 +69,51 @@ final class NoStateTransfer implements StateManager, Recoverable {
 
     @Override
     public void stateTimeout() {
-        // never asked for state
+        // This replica never asks for a state.
     }
 
     @Override
     public void SMRequestDeliver(SMMessage message, boolean isBft) {
-        // the guard drops these
+        // The guard drops these messages.
     }
 
     @Override
     public void SMReplyDeliver(SMMessage message, boolean isBft) {
-        // as above
+        // The guard drops these messages.
     }
 
     @Override
     public void askCurrentConsensusId() {
-        // as above
+        // There is no state transfer.
     }
 
     @Override
     public void currentConsensusIdAsked(int sender) {
-        // as above
+        // There is no state transfer.
     }
 
     @Override
     public void currentConsensusIdReceived(SMMessage message) {
-        // as above
+        // There is no state transfer.
     }
 
     @Override
     public void setLastCID(int consensus) {
-        // as above
+        // There is no state transfer.
     }
 
     @Override
     public void setReplicaContext(ReplicaContext context) {
-        // not needed
+        // The context is not needed.
     }
 
     @Override
     public void Op(int consensus, byte[] request, MessageContext context) {
-        // execution is the checked replica's
+        // CheckedReplica executes the decisions.
     }
 
     @Override
     public void noOp(int consensus, byte[][] requests, MessageContext[] contexts) {
-        // as above
+        // CheckedReplica executes the decisions.
     }
 }

@@ -6,10 +6,11 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the artifact from printing while any group lives: it writes to standard output and error in some four hundred places. Its
- * lines go to our log at debug level instead; all others pass unchanged, byte for byte, also those that the embedding program
- * prints from one of the artifact's threads. The last group that closes puts back what the first one found. Public for whoever
- * runs the artifact bare beside us (decision 0008).
+ * Silences the artifact while any group runs, because it prints to standard output and error in about four hundred
+ * places. Its lines go to our log at debug level. All other output passes unchanged, even if the application prints
+ * from one of the artifact's threads. The last group that closes restores the original streams.
+ *
+ * <p>The class is public for the benchmarks, which also run the artifact without our wrapper (decision 0008).
  */
 public final class QuietOutput {
     private static final String ARTIFACT = "bftsmart";
@@ -53,7 +54,7 @@ public final class QuietOutput {
         logger.setLevel(Level.OFF);
     }
 
-    /** Somebody may have put a stream of their own over ours meanwhile; then theirs stays, and ours lets everything pass. */
+    /** If the application has installed its own stream over ours, that stream stays, and ours lets everything pass. */
     private void end() {
         if (System.out == out) {
             System.setOut(outBefore);
@@ -64,7 +65,7 @@ public final class QuietOutput {
         logger.setLevel(levelBefore);
     }
 
-    /** Threads, with all that they start, whose artifact is kept from printing while {@link QuietOutput} is installed. */
+    /** A thread group in which the artifact cannot print while {@link QuietOutput} is installed. */
     public static class QuietThreads extends ThreadGroup {
         public QuietThreads(String name) {
             super(name);

@@ -11,19 +11,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 
-/**
- * All threads of one replica: each inherits this group, and that it keeps no Java machine alive, from the thread that started it.
- */
+/** All threads of one replica. Each inherits this group and its daemon status from the thread that starts it. */
 final class ReplicaThreads extends QuietThreads {
     private static final int FIRST_JAVA_THAT_DROPS_EMPTY_GROUPS = 19;
 
     /** The count of a thread group is an estimate. */
     private static final int SPARE = 16;
 
-    /** For one step of the start. */
+    /** The timeout of one step of the start. */
     static final long CALL_MILLIS = 10_000;
 
-    /** For all threads to end. */
+    /** The timeout for all threads to end. */
     static final long END_MILLIS = 10_000;
 
     private static final long ROUND_MILLIS = 50;
@@ -47,7 +45,7 @@ final class ReplicaThreads extends QuietThreads {
     void call(String step, Runnable action) throws EngineStartException {
         FutureTask<Void> task = new FutureTask<>(action, null);
         start(step, task);
-        try { // whether or not the caller is interrupted: half a start would have to be undone
+        try { // An interrupt does not end the wait, because half a start would have to be undone.
             Uninterruptibles.getUninterruptibly(task, CALL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new EngineStartException(
@@ -63,7 +61,7 @@ final class ReplicaThreads extends QuietThreads {
         return Arrays.asList(threads).subList(0, enumerate(threads));
     }
 
-    /** Repeats the action until no thread is left but the caller's own; whether it succeeded in time. */
+    /** Repeats the action until only the caller's thread is left. Returns whether that happened in time. */
     boolean end(Runnable action) {
         synchronized (ending) {
             return endAlone(action);
@@ -76,7 +74,7 @@ final class ReplicaThreads extends QuietThreads {
             join(start("end", action), ROUND_MILLIS);
             for (Thread thread : alive()) {
                 if (thread.getName().contains(" for ")) {
-                    thread.interrupt(); // a link's thread sleeps for seconds between its attempts
+                    thread.interrupt(); // A link's thread sleeps for seconds between its attempts.
                 }
             }
             for (Thread thread : alive()) {
@@ -105,7 +103,7 @@ final class ReplicaThreads extends QuietThreads {
         Uninterruptibles.joinUninterruptibly(thread, millis, TimeUnit.MILLISECONDS);
     }
 
-    @SuppressWarnings({"deprecation", "removal"}) // older runtimes keep an empty group until it is destroyed
+    @SuppressWarnings({"deprecation", "removal"}) // Older runtimes keep an empty group until it is destroyed.
     private void discard() {
         boolean kept = Runtime.version().feature() < FIRST_JAVA_THAT_DROPS_EMPTY_GROUPS;
         if (kept && activeCount() == 0 && !isDestroyed()) {

@@ -17,18 +17,19 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * Gets a proposal that this replica missed from those who voted for it, so that a proposal on which replicas are locked is settled
- * before the leader changes: f+1 votes for one digest vouch that the leader did propose it. Confined to the protocol thread.
+ * Fetches a missed proposal from the replicas that voted for it. So a proposal on which replicas are locked is decided
+ * before the leader changes. f+1 votes for one digest show that the leader has proposed it. Only the protocol thread
+ * uses this class.
  */
 final class Retrieval {
-    /** Kinds of message that the artifact does not have; both name the instance where it has the regency. */
+    /** Two message types that the artifact lacks. Both carry the instance in the field for the regency. */
     static final int FETCH = 101;
 
     static final int VALUE = 102;
 
     private static final int KEPT_VALUES_MAX = Ballots.WINDOW_INSTANCES;
 
-    /** However large they are: who has missed one asks soon. */
+    /** This many proposals are kept regardless of their size, because a replica that has missed one asks soon. */
     private static final int KEPT_VALUES_MIN = 4;
 
     private final TOMLayer layer;
@@ -36,7 +37,7 @@ final class Retrieval {
     private final int self;
     private final Ballots ballots;
     private final long keptBytesMax;
-    private final long patienceNanos;
+    private final long fetchDelayNanos;
     private final Map<Integer, byte[]> kept = new HashMap<>();
     private final Deque<Integer> keptInOrder = new ArrayDeque<>();
     private final Set<Served> served = new HashSet<>();
@@ -47,16 +48,16 @@ final class Retrieval {
 
     private record Served(int sender, int instance) {}
 
-    Retrieval(TOMLayer layer, GroupSize size, Ballots ballots, long keptBytesMax, long patienceMillis) {
+    Retrieval(TOMLayer layer, GroupSize size, Ballots ballots, long keptBytesMax, long fetchDelayMillis) {
         this.layer = layer;
         this.size = size;
         this.self = layer.controller.getStaticConf().getProcessId();
         this.ballots = ballots;
         this.keptBytesMax = keptBytesMax;
-        this.patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+        this.fetchDelayNanos = TimeUnit.MILLISECONDS.toNanos(fetchDelayMillis);
     }
 
-    /** Remembers a valid proposal for those who may ask. */
+    /** Keeps a valid proposal for replicas that may ask for it. */
     void keep(int instance, byte[] value) {
         if (kept.putIfAbsent(instance, value) == null) {
             keptInOrder.addLast(instance);
@@ -82,9 +83,9 @@ final class Retrieval {
             boolean missesOneAfterTheOther = asked && waitingFor == instance - 1;
             waitingFor = instance;
             asked = false;
-            waitingSinceNanos = missesOneAfterTheOther ? now - patienceNanos : now;
+            waitingSinceNanos = missesOneAfterTheOther ? now - fetchDelayNanos : now;
         }
-        if (now - waitingSinceNanos >= patienceNanos) {
+        if (now - waitingSinceNanos >= fetchDelayNanos) {
             waitingSinceNanos = now;
             asked = true;
             int[] voters = ballots.votes(instance).stream()
@@ -118,7 +119,7 @@ final class Retrieval {
         }
     }
 
-    /** Whoever sent it: it counts because f+1 replicas vote for its digest. */
+    /** The sender does not matter, because f+1 replicas have voted for the value's digest. */
     void accept(LCMessage response, int instance) {
         boolean wanted = response.getReg() == instance
                 && vouchedDigest(instance)

@@ -1,8 +1,11 @@
 /**
- * The published BFT-SMaRt artifact behind the engine port: its consensus and leader change, with our own guard before them, our own
- * request pool, timer, and checks before execution, and without its client, its state transfer and its open ports. The only
- * package that imports {@code bftsmart..}, but for bench's peers; it may use threads, clocks and sockets. Nothing outside imports
- * it, as it is found through {@link java.util.ServiceLoader}: bench's peers again take {@code QuietOutput} from here. Open {@link org.kingcobra.bft.internal.bftsmart.BftSmartEngine} first, then {@code Guard}.
+ * The published BFT-SMaRt artifact as an ordering engine. It supplies consensus and leader change. We add a guard
+ * before them, a request pool, a timer and checks before execution. Its client, its state transfer and its open ports
+ * are not used.
+ *
+ * <p>Only this package and the benchmarks' peers import {@code bftsmart..}. The package may use threads, clocks and
+ * sockets. It is found through {@link java.util.ServiceLoader}, and only the benchmarks import {@code QuietOutput} from
+ * it. Start with {@link org.kingcobra.bft.internal.bftsmart.BftSmartEngine}, then read {@code Guard}.
  */
 @NullMarked
 package org.kingcobra.bft.internal.bftsmart;

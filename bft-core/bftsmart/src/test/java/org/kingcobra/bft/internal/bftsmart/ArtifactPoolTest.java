@@ -17,12 +17,12 @@ class ArtifactPoolTest {
     private static final long DUPLICATE_MILLIS = 100;
     private static final long ROOM_FOR_TWO = 1_100;
 
-    private final AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 1); // it may wrap around
+    private final AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 1); // The clock may wrap around.
     private final AtomicInteger lastDecided = new AtomicInteger(-1);
     private final AtomicInteger proposerWoken = new AtomicInteger();
     private final AtomicInteger checks = new AtomicInteger();
     private final ArtifactPool pool = new ArtifactPool(
-            new ArtifactPool.Surroundings(lastDecided::get, proposerWoken::incrementAndGet, clock::get),
+            new ArtifactPool.ReplicaAccess(lastDecided::get, proposerWoken::incrementAndGet, clock::get),
             new ArtifactPool.Limits(ROOM_FOR_TWO, 10, 1_000, DUPLICATE_MILLIS),
             envelope -> {
                 checks.incrementAndGet();
@@ -71,7 +71,7 @@ class ArtifactPoolTest {
     }
 
     @Test
-    void whatWasOrderedAndIsNotFinishedMayComeAgainAtOnce() {
+    void anOrderedButUnfinishedRequestMayComeAgainAtOnce() {
         assertTrue(handIn("a"));
         order("a");
         pool.forgetOrdered(EnvelopeId.of(message("a")));
@@ -92,7 +92,7 @@ class ArtifactPoolTest {
     void aLeaderThatAsksBeforeTheDecisionIsAccountedForDoesNotProposeTheSameAgainAndIsWokenForTheRest() {
         handIn("a");
         handIn("b");
-        lastDecided.set(0); // "a" was decided, and nobody has told the pool
+        lastDecided.set(0); // "a" was decided, and the pool does not know it yet.
         assertFalse(pool.havePendingRequests());
         order("a");
         assertEquals(1, proposerWoken.get());

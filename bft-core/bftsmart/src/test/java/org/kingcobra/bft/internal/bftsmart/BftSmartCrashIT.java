@@ -62,7 +62,7 @@ class BftSmartCrashIT {
             group.submit("after");
             group.awaitExecuted("after", 1, 2, 3);
             long millis = (System.nanoTime() - start) / 1_000_000;
-            assertTrue(millis < 6_000, "took " + millis + " ms"); // about 1,200 on an idle machine
+            assertTrue(millis < 6_000, "took " + millis + " ms"); // An idle machine reaches about 1,200.
             assertEquals(1, group.layer(2).execManager.getCurrentLeader());
         }
     }
@@ -75,7 +75,7 @@ class BftSmartCrashIT {
             group.engine.crash(3);
             group.engine.crash(2);
             group.submit("never");
-            Thread.sleep(1_500); // long enough for what must not happen: longer than a leader is waited for
+            Thread.sleep(1_500); // This is longer than the leader timeout, so a wrong decision would have happened.
             assertEquals(List.of("before"), group.recorder(0).executed());
             assertEquals(List.of("before"), group.recorder(1).executed());
         }
@@ -94,7 +94,7 @@ class BftSmartCrashIT {
         assertEquals(1, group.recorder(0).count());
     }
 
-    @Test // some replicas have its proposal and are locked on it, one has neither
+    @Test // Some replicas have its proposal and are locked on it. One has neither.
     void aProposalThatALeaderSentToTwoBeforeItCrashedReachesTheThirdFromThem() throws Exception {
         try (TestGroup group = TestGroup.ofFour()) {
             byte[] value = TestGroup.batch("sent to two");
@@ -117,7 +117,7 @@ class BftSmartCrashIT {
 
     private static void pause() {
         try {
-            Thread.sleep(1); // spaces a load of real time, so that a crash falls into the middle of it
+            Thread.sleep(1); // The pause paces the load, so that the crash happens in the middle of it.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

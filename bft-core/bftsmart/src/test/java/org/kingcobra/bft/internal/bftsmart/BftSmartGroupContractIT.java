@@ -18,7 +18,7 @@ class BftSmartGroupContractIT extends ReplicaGroupContract {
     }
 
     @Override
-    protected int lives() {
+    protected int groupsToStart() {
         return 3;
     }
 }

@@ -27,7 +27,7 @@ class BftSmartLifecycleIT {
 
     @Test
     void groupsThatLiveTogetherLeaveNoThreadAndNoPortBehind() throws Exception {
-        TestGroup.ofFour().close(); // whatever the Java library starts once for all
+        TestGroup.ofFour().close(); // The JDK starts some threads once for the whole process.
         Set<Thread> before = liveThreads();
         List<TestGroup> groups = new ArrayList<>();
         for (int i = 0; i < GROUPS; i++) {
@@ -108,10 +108,10 @@ class BftSmartLifecycleIT {
             }
             for (Printer printer : printers) {
                 while (printer.recorder.count() < 1) {
-                    Thread.sleep(10); // a waiting library could print, and printing is what is watched
+                    Thread.sleep(10); // An assertion library could print, and this test watches the output.
                 }
             }
-            engine.crash(0); // the change of leaders is where the artifact prints most
+            engine.crash(0); // The artifact prints most during a leader change.
             for (int replica = 0; replica < 4; replica++) {
                 engine.submit(replica, Recorder.envelope("y"));
             }

@@ -48,7 +48,7 @@ class BftSmartOrderIT {
         }
     }
 
-    /** Each thread hands its envelopes to each replica, to each in another order. */
+    /** Each thread submits its envelopes to every replica, in a different order for each. */
     private static Set<String> submitFromManyThreads(TestGroup group, int replicas) throws InterruptedException {
         Set<String> submitted = Collections.synchronizedSet(new HashSet<>());
         List<Thread> threads = new ArrayList<>();
@@ -86,8 +86,8 @@ class BftSmartOrderIT {
         try (TestGroup group = TestGroup.ofFour()) {
             group.submit("again");
             group.awaitCount(1, 0, 1, 2, 3);
-            group.submit("again"); // may be a copy under way: dropped
-            Thread.sleep(700); // the time to wait for is that of the adapter's own clock, on a group at rest
+            group.submit("again"); // The pool may drop it as a copy in flight.
+            Thread.sleep(700); // The adapter's own clock decides this wait, and the group is idle.
             group.submit("again");
             group.awaitCount(2, 0, 1, 2, 3);
             assertEquals(List.of("again", "again"), group.recorder(3).executed());
@@ -95,7 +95,7 @@ class BftSmartOrderIT {
     }
 
     @Test
-    void whatIsEmptyOversizedOrNotAdmittedIsDroppedAndHarmsNobody() throws Exception {
+    void emptyOversizedAndInadmissibleEnvelopesAreDroppedWithoutHarm() throws Exception {
         EngineSettings small = new EngineSettings(1_000, 10, 1_024);
         try (TestGroup group = new TestGroup(4, small)) {
             group.submit("");

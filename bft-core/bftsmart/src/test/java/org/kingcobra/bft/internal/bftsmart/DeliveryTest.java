@@ -10,19 +10,19 @@ import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
-import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.Lifeline;
+import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.ReplicaControl;
 import org.kingcobra.bft.model.GroupSize;
 
-/** The last gate before execution. */
+/** The last check before execution. */
 class DeliveryTest {
     private static final GroupSize SIZE = new GroupSize(4);
     private static final int SELF = 3;
 
     private final Recorder recorder = new Recorder();
     private final ArtifactDelivery delivery = new ArtifactDelivery(
-            recorder, new ArtifactBatch.Limits(10, 1_000), new Certificates(SIZE, SELF), new Lifeline() {
+            recorder, new ArtifactBatch.Limits(10, 1_000), new Certificates(SIZE, SELF), new ReplicaControl() {
                 @Override
-                public boolean isCut() {
+                public boolean isHalted() {
                     return recorder.halts() > 0;
                 }
 
@@ -32,7 +32,7 @@ class DeliveryTest {
                 }
             });
 
-    /** What the replica holds, and how many others accepted it. */
+    /** A decision with this value and this number of ACCEPTs. */
     private static CertifiedDecision decision(int instance, byte[] value, int votes) {
         HashSet<ConsensusMessage> accepts = new HashSet<>();
         for (int voter = 0; voter < votes; voter++) {
@@ -45,7 +45,7 @@ class DeliveryTest {
     }
 
     @Test
-    void whatAQuorumAcceptedIsExecutedInOrder() {
+    void batchesThatAQuorumAcceptedAreExecutedInOrder() {
         delivery.execute(decision(0, TestGroup.batch("a"), SIZE.quorum()));
         delivery.execute(decision(1, TestGroup.batch("b", "c"), SIZE.quorum()));
         assertEquals(List.of("a", "b", "c"), recorder.executed());
@@ -53,11 +53,11 @@ class DeliveryTest {
     }
 
     @Test
-    void whatNoQuorumAcceptedStopsTheReplicaAndIsNotExecuted() {
+    void aBatchThatNoQuorumAcceptedStopsTheReplicaAndIsNotExecuted() {
         delivery.execute(decision(0, TestGroup.batch("a"), SIZE.quorum() - 1));
         delivery.execute(decision(0, TestGroup.batch("a"), SIZE.quorum()));
         assertEquals(List.of(), recorder.executed());
-        assertTrue(recorder.haltReason().startsWith("no quorum accepted"), recorder.haltReason());
+        assertTrue(recorder.haltReason().startsWith("no quorum has accepted"), recorder.haltReason());
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Validity;
 import org.kingcobra.bft.model.GroupSize;
 
-/** What replica 2 lets through of the messages that change a leader; the keys that sign are those of a running group. */
+/** The leader-change messages that replica 2 lets through. The keys of a running group sign them. */
 class LeaderChangeRulesIT {
     private static final int SELF = 2;
     private static final GroupSize SIZE = new GroupSize(4);
@@ -45,7 +45,7 @@ class LeaderChangeRulesIT {
     @BeforeEach
     void freshRules() {
         ArtifactPool pool = new ArtifactPool(
-                ArtifactPool.Surroundings.of(group.layer(SELF)),
+                ArtifactPool.ReplicaAccess.of(group.layer(SELF)),
                 new ArtifactPool.Limits(10_000, 10, 10_000, 100),
                 bytes -> true);
         Validity validity = new Validity(new ArtifactBatch.Limits(400, 10_000), pool, group.recorder(SELF)::admits);
@@ -70,10 +70,10 @@ class LeaderChangeRulesIT {
         return serialized(nothingDecided, collected, VALUE, 1);
     }
 
-    private static byte[] serialized(Object... parts) throws IOException {
+    private static byte[] serialized(Object... collaborators) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
-            for (Object part : parts) {
+            for (Object part : collaborators) {
                 if (part instanceof Boolean flag) {
                     out.writeBoolean(flag);
                 } else if (part instanceof Integer number) {

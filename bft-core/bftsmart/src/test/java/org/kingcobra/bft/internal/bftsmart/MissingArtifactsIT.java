@@ -20,7 +20,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.contract.Counter;
 
-/** A project that excludes what the engine needs is told what is missing. */
+/** If a project excludes a dependency of the engine, the error names it. */
 class MissingArtifactsIT {
     @ParameterizedTest
     @ValueSource(strings = {"bft-smart", "netty-codec", "commons-codec"})
@@ -46,7 +46,7 @@ class MissingArtifactsIT {
         return rest.toArray(URL[]::new);
     }
 
-    /** Loaded once more, with what there is on that class path. */
+    /** The test loads this class again, from the reduced class path. */
     public static final class Start implements Runnable {
         @Override
         public void run() {

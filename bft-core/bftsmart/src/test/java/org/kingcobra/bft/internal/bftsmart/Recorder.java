@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 
-/** Writes down what it is given; admits all but what begins with "forged". */
+/** Records the delivered envelopes. It admits all that do not begin with "forged". */
 final class Recorder implements OrderedReplica {
     private final List<String> executed = new ArrayList<>();
     private long sequence;

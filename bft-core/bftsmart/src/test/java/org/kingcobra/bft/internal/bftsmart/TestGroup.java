@@ -67,7 +67,7 @@ final class TestGroup implements AutoCloseable {
         return layer(0).getLastExec() + 1;
     }
 
-    /** Sends over the links of a replica, to fewer than all: what a crash in the middle of sending does. */
+    /** Sends over a replica's links to some peers only, as a crash in the middle of a broadcast does. */
     void sendAs(int replica, SystemMessage message, int... targets) {
         layer(replica).getCommunication().send(targets, message);
     }

@@ -18,21 +18,21 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
+import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Identity;
 
-/** Unanswered operations are bounded in bytes: who submits more than there is room for waits. */
-class RoomTest {
+/** Unanswered operations have a budget in bytes. A caller that exceeds it waits. */
+class MemoryBudgetTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
     private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[1_000]);
     private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withEnvelopes(1, 1);
     private static final ClientOptions HASTY = PATIENT.withTimeouts(1, 1);
 
     private final FakeGroup group = new FakeGroup();
-    private final Room room = new Room(3_000); // for two of them
+    private final MemoryBudget budget = new MemoryBudget(3_000); // The budget holds two of them.
 
     private GroupClient client(ClientOptions options) {
-        return group.client(options, ALICE, room);
+        return group.client(options, ALICE, budget);
     }
 
     private static void answer(GroupClient client, long operation) {
@@ -42,7 +42,7 @@ class RoomTest {
     }
 
     @Test
-    void whoFindsNoRoomGoesOnAfterAnAnswer() throws InterruptedException {
+    void aCallerThatExceedsTheBudgetContinuesAfterAnAnswer() throws InterruptedException {
         GroupClient client = client(PATIENT);
         List<CompletableFuture<Reply>> replies = new CopyOnWriteArrayList<>();
         Thread producer = new Thread(() -> {
@@ -65,19 +65,19 @@ class RoomTest {
     }
 
     @Test
-    void whoFindsNoRoomInTimeIsToldThatNothingWasSent() {
+    void aCallerThatTimesOutOnTheBudgetLearnsThatNothingWasSent() {
         Client client = client(HASTY);
         List<CompletableFuture<Reply>> sent =
                 new ArrayList<>(List.of(client.submit(1, PAYLOAD), client.submit(1, PAYLOAD)));
         NotSentException told = assertThrows(NotSentException.class, () -> client.submit(1, PAYLOAD));
         assertTrue(String.valueOf(told.getMessage()).endsWith("nothing was sent"));
         client.close();
-        sent.add(client(HASTY).submit(1, PAYLOAD)); // a closed client's operations take no room
+        sent.add(client(HASTY).submit(1, PAYLOAD)); // A closed client's operations are no longer charged.
         assertEquals(3, sent.size());
     }
 
     @Test
-    void whoIsInterruptedWhileThereIsNoRoomIsToldThatNothingWasSent() {
+    void aCallerInterruptedWhileItWaitsForTheBudgetLearnsThatNothingWasSent() {
         Client client = client(PATIENT);
         List<CompletableFuture<Reply>> sent = List.of(client.submit(1, PAYLOAD), client.submit(1, PAYLOAD));
         Thread.currentThread().interrupt();
@@ -87,11 +87,11 @@ class RoomTest {
     }
 
     @Test
-    void whatIsLargerThanAllRoomGoesAlone() throws InterruptedException {
-        assertTrue(room.take(10_000, 0));
-        assertFalse(room.take(1, 0));
-        room.give(10_000);
-        assertTrue(room.take(1, 0));
-        assertFalse(room.take(10_000, 0));
+    void anOperationLargerThanTheBudgetIsAdmittedAlone() throws InterruptedException {
+        assertTrue(budget.take(10_000, 0));
+        assertFalse(budget.take(1, 0));
+        budget.give(10_000);
+        assertTrue(budget.take(1, 0));
+        assertFalse(budget.take(10_000, 0));
     }
 }

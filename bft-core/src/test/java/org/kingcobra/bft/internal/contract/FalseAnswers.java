@@ -8,15 +8,15 @@ import java.util.function.UnaryOperator;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 
-/** Replicas that say, under their own signature, what they did not execute. */
-public final class Lies {
-    private Lies() {}
+/** Makes replicas sign results that they have not executed. */
+public final class FalseAnswers {
+    private FalseAnswers() {}
 
     /** Falsifies the first result of every reply. */
-    public static FaultyAnswers inReplies(int liar) {
+    public static FaultyAnswers inReplies(int faulty) {
         return (replica, leaf) -> {
             Leaf.Builder told = parse(leaf);
-            if (replica != liar || !told.hasReply()) {
+            if (replica != faulty || !told.hasReply()) {
                 return leaf;
             }
             told.getReplyBuilder().getResultsBuilder(0).setResult(ByteString.copyFromUtf8("a lie"));
@@ -24,7 +24,7 @@ public final class Lies {
         };
     }
 
-    /** Lies in one way after the other. */
+    /** Uses the fault that the supplier currently returns. */
     static FaultyAnswers changing(Supplier<FaultyAnswers> now) {
         return new FaultyAnswers() {
             @Override
@@ -40,21 +40,21 @@ public final class Lies {
     }
 
     /** Replaces the leaf of every reply. */
-    static FaultyAnswers inEveryReply(int liar, UnaryOperator<ByteString> lie) {
-        return (replica, leaf) -> replica == liar && parse(leaf).hasReply() ? lie.apply(leaf) : leaf;
+    static FaultyAnswers inEveryReply(int faulty, UnaryOperator<ByteString> lie) {
+        return (replica, leaf) -> replica == faulty && parse(leaf).hasReply() ? lie.apply(leaf) : leaf;
     }
 
     /** Changes every reply. */
-    static FaultyAnswers about(int liar, Consumer<EnvelopeReply.Builder> lie) {
-        return inEveryReply(liar, leaf -> {
+    static FaultyAnswers about(int faulty, Consumer<EnvelopeReply.Builder> lie) {
+        return inEveryReply(faulty, leaf -> {
             Leaf.Builder told = parse(leaf);
             lie.accept(told.getReplyBuilder());
             return told.build().toByteString();
         });
     }
 
-    /** Tells the truth of a batch that cannot be. */
-    static FaultyAnswers ofABatchThatCannotBe(int liar) {
+    /** Signs the true result for an impossible batch. */
+    static FaultyAnswers ofABatchThatCannotBe(int faulty) {
         return new FaultyAnswers() {
             @Override
             public ByteString falsify(int replica, ByteString leaf) {
@@ -63,31 +63,31 @@ public final class Lies {
 
             @Override
             public long claimedSequence(int replica, long sequence) {
-                return replica == liar ? -sequence : sequence;
+                return replica == faulty ? -sequence : sequence;
             }
         };
     }
 
-    /** As {@link #inReplies}, and says that it happened in another batch, where nobody can contradict. */
-    static FaultyAnswers inRepliesOfAnotherBatch(int liar) {
+    /** As {@link #inReplies}, but claims another batch, so that no other replica contradicts it. */
+    static FaultyAnswers inRepliesOfAnotherBatch(int faulty) {
         return new FaultyAnswers() {
             @Override
             public ByteString falsify(int replica, ByteString leaf) {
-                return inReplies(liar).falsify(replica, leaf);
+                return inReplies(faulty).falsify(replica, leaf);
             }
 
             @Override
             public long claimedSequence(int replica, long sequence) {
-                return replica == liar ? sequence + 1_000_000 : sequence;
+                return replica == faulty ? sequence + 1_000_000 : sequence;
             }
         };
     }
 
     /** Falsifies the payload of every second event, and the number of the others. */
-    static FaultyAnswers inEvents(int liar) {
+    static FaultyAnswers inEvents(int faulty) {
         return (replica, leaf) -> {
             Leaf.Builder told = parse(leaf);
-            if (replica != liar || !told.hasEvent()) {
+            if (replica != faulty || !told.hasEvent()) {
                 return leaf;
             }
             long number = told.getEvent().getNumber();
