@@ -210,8 +210,9 @@ public final class Merit<M> {
     }
 
     /**
-     * Shares 32 times the seeds' positive capacity by PageRank with restarts at the seeds. A walk that cannot go on restarts too, so a rank
-     * is a member's share of all visits of walks from the seeds. Visits are whole numbers, whose sums do not depend on the order.
+     * Shares 32 times the seeds' positive capacity by PageRank with restarts at the seeds. A walk that cannot continue
+     * restarts too, so a rank is a member's share of all visits of walks from the seeds. Visits are whole numbers,
+     * whose sums do not depend on the order.
      */
     private double[] voices(List<Edge> positive, int seedCount) {
         long[] given = sumsByCiter(positive);

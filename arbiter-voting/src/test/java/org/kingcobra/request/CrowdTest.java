@@ -51,7 +51,7 @@ class CrowdTest {
      * again.
      */
     @Test
-    void nobodySellsWhatTheyDidNotOffer() {
+    void anOfferIsVoidWhileItsTypeHasAnotherDefinition() {
         MarketClient simon = bench.client(SIMON);
         bench.stakes.put(SIMON.id(), 1_000L);
         bench.crowd(

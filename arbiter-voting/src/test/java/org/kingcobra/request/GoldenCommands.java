@@ -131,7 +131,7 @@ final class GoldenCommands {
 
         @Override
         public void close() {
-            // nothing is open
+            // There is nothing to close.
         }
     }
 }

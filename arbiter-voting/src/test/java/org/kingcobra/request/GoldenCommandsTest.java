@@ -24,7 +24,7 @@ class GoldenCommandsTest {
     private final Map<String, ByteString> commands = GoldenCommands.all();
 
     @Test
-    void everyCommandIsWrittenAsItAlwaysWas() throws IOException {
+    void everyCommandKeepsItsBytes() throws IOException {
         String golden = Resources.toString(
                 Resources.getResource(GoldenCommandsTest.class, "golden-commands.txt"), StandardCharsets.UTF_8);
         String written = commands.entrySet().stream()
@@ -35,7 +35,7 @@ class GoldenCommandsTest {
     }
 
     @Test
-    void everyCommandThatThereIsHasAnExample() {
+    void everyCommandHasAnExample() {
         Set<String> missing = Services.declarations(RequestService.mount(MarketBench.AUTHORITY.id())).stream()
                 .filter(declared ->
                         declared.kind() == Declaration.Kind.COMMAND || declared.kind() == Declaration.Kind.QUERY)

@@ -208,9 +208,9 @@ final class MarketBench {
     }
 
     /** Runs an action for many fresh keys in turn. */
-    void crowd(int people, BiConsumer<MarketClient, Integer> deed) {
+    void crowd(int people, BiConsumer<MarketClient, Integer> action) {
         for (int i = 0; i < people; i++) {
-            deed.accept(client(ServiceHarness.identity("somebody " + i)), i);
+            action.accept(client(ServiceHarness.identity("somebody " + i)), i);
         }
     }
 

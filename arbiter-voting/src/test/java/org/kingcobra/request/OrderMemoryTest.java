@@ -74,7 +74,7 @@ class OrderMemoryTest {
         assertEquals(70, bench.balance(BELLA));
     }
 
-    /** The retry is not sent, but the first attempt may still be on its way. */
+    /** The retry is not sent, but the first attempt may still be in flight. */
     @Test
     void anOrderWhoseOutcomeIsOpenKeepsItsCoins() {
         UnreliableClient client = program();

@@ -37,7 +37,7 @@ class QueueProperties {
     }
 
     /** One action of one client. The meaning of {@code number} depends on the action. */
-    private record Deed(Kind kind, int client, int number) {}
+    private record Action(Kind kind, int client, int number) {}
 
     private record Held(int client, long until) {}
 
@@ -66,20 +66,20 @@ class QueueProperties {
     }
 
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-    void theQueueDoesWhatADequeWithLeasesDoes(@ForAll("deeds") List<Deed> deeds) {
+    void theQueueBehavesLikeADequeWithLeases(@ForAll("deeds") List<Action> actions) {
         MarketBench bench = MarketBench.empty();
         done(bench.client(MarketBench.AUTHORITY).queues().create("other", 1));
         done(bench.client(MarketBench.AUTHORITY).queues().create("work", CAPACITY));
         done(bench.client(MarketBench.AUTHORITY).queues().enqueue("other", bytes("not to be mixed up")));
         Model model = new Model();
-        for (Deed deed : deeds) {
-            QueueClient queue = bench.client(CLIENTS.get(deed.client)).queues();
-            switch (deed.kind) {
+        for (Action action : actions) {
+            QueueClient queue = bench.client(CLIENTS.get(action.client)).queues();
+            switch (action.kind) {
                 case ENQUEUE -> enqueue(queue, model);
-                case CLAIM -> claim(queue, model, deed);
-                case ACKNOWLEDGE -> acknowledge(queue, model, deed);
+                case CLAIM -> claim(queue, model, action);
+                case ACKNOWLEDGE -> acknowledge(queue, model, action);
                 case ADVANCE -> {
-                    model.advance(deed.number);
+                    model.advance(action.number);
                     bench.harness.advanceTo(model.now);
                 }
             }
@@ -97,28 +97,28 @@ class QueueProperties {
         assertEquals(new EnqueuedItem(model.last, CAPACITY - model.size()), answer.orThrow());
     }
 
-    private static void claim(QueueClient queue, Model model, Deed deed) {
-        Answer<ClaimedItem> answer = queue.claim("work", deed.number).join();
+    private static void claim(QueueClient queue, Model model, Action action) {
+        Answer<ClaimedItem> answer = queue.claim("work", action.number).join();
         if (model.ready.isEmpty()) {
             met(MarketStatus.QUEUE_EMPTY, answer);
             return;
         }
         long number = model.ready.removeFirst();
-        model.held.put(number, new Held(deed.client, model.now + deed.number));
+        model.held.put(number, new Held(action.client, model.now + action.number));
         assertEquals(number, answer.orThrow().item().number());
-        assertEquals(model.now + deed.number, answer.orThrow().leaseUntilMicros());
+        assertEquals(model.now + action.number, answer.orThrow().leaseUntilMicros());
         if (answer.orThrow().item().deliveries() > 1) {
             Statistics.label("again").collect("delivered again");
         }
     }
 
-    private static void acknowledge(QueueClient queue, Model model, Deed deed) {
-        long number = 1 + deed.number % (model.last + 1);
+    private static void acknowledge(QueueClient queue, Model model, Action action) {
+        long number = 1 + action.number % (model.last + 1);
         Answer<Answer.Done> answer = queue.acknowledge("work", number).join();
         Held held = model.held.get(number);
         if (held == null) {
             met(MarketStatus.ITEM_NOT_CLAIMED, answer);
-        } else if (held.client != deed.client) {
+        } else if (held.client != action.client) {
             met(MarketStatus.NOT_THE_CLAIMANT, answer);
         } else {
             assertTrue(answer.isDone());
@@ -132,14 +132,14 @@ class QueueProperties {
     }
 
     @Provide
-    Arbitrary<List<Deed>> deeds() {
+    Arbitrary<List<Action>> actions() {
         Arbitrary<Kind> kinds = Arbitraries.of(
                 Kind.ENQUEUE, Kind.ENQUEUE, Kind.ENQUEUE, Kind.CLAIM, Kind.CLAIM, Kind.ACKNOWLEDGE, Kind.ADVANCE);
         return Combinators.combine(
                         kinds,
                         Arbitraries.integers().between(0, CLIENTS.size() - 1),
                         Arbitraries.integers().between(1, 60))
-                .as(Deed::new)
+                .as(Action::new)
                 .list()
                 .ofMinSize(10)
                 .ofMaxSize(60);

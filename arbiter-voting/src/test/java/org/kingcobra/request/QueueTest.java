@@ -26,7 +26,7 @@ class QueueTest {
     private final QueueClient boris = bench.client(BORIS).queues();
 
     @Test
-    void anItemWhoseClaimantFallsSilentIsDeliveredAgainBeforeWhatCameAfterIt() {
+    void anUnacknowledgedItemIsDeliveredAgainBeforeLaterItems() {
         done(bella.create("work", 3));
         done(bella.enqueue("work", bytes("first")));
         done(bella.enqueue("work", bytes("second")));
@@ -45,7 +45,7 @@ class QueueTest {
     }
 
     @Test
-    void aQueueUnknownOrKnownAlreadyIsRefused() {
+    void anUnknownOrDuplicateQueueIsRefused() {
         bench.refused(MarketStatus.QUEUE_UNKNOWN, () -> bella.enqueue("work", bytes("x")));
         bench.refused(MarketStatus.QUEUE_UNKNOWN, () -> bella.claim("work", 1));
         bench.refused(MarketStatus.QUEUE_UNKNOWN, () -> bella.acknowledge("work", 1));
@@ -123,7 +123,7 @@ class QueueTest {
     }
 
     @Test
-    void itsOwnerDeletesAQueueWithAllThatIsInIt() {
+    void theOwnerDeletesAQueueWithItsItems() {
         done(bella.create("work", 3));
         done(bella.enqueue("work", bytes("claimed")));
         done(bella.enqueue("work", bytes("ready")));

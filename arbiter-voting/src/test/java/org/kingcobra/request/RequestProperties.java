@@ -52,24 +52,24 @@ class RequestProperties {
     private record Deed(Kind kind, int buyer, int seller, int number) {}
 
     /** The history so far, as a client sees it. */
-    private static final class Story {
+    private static final class History {
         private final MarketBench bench;
         private final List<RequestId> requests = new ArrayList<>();
         private final List<Answer<?>> answers = new ArrayList<>();
         private final Map<ClientId, Integer> nextCoin = new TreeMap<>();
         private long now = MarketBench.START;
 
-        Story() {
+        History() {
             this(MarketBench.withSally());
             done(bench.client(SIMON).offer(HAIRCUT, "simons", 10, HOUR / 2));
         }
 
-        private Story(MarketBench bench) {
+        private History(MarketBench bench) {
             this.bench = bench;
         }
 
-        Story restored() {
-            Story copy = new Story(bench.restored());
+        History restored() {
+            History copy = new History(bench.restored());
             copy.requests.addAll(requests);
             copy.answers.addAll(answers);
             copy.nextCoin.putAll(nextCoin);
@@ -100,7 +100,7 @@ class RequestProperties {
             }
         }
 
-        /** Mostly with coins of her own that are free, but after a while she begins again with the first. */
+        /** The buyer mostly pays with free coins, and after a while starts again with its first coin. */
         private void request(Identity buyer, Identity seller, int number) {
             int first = number == 19 ? 1 : nextCoin.merge(buyer.id(), 3, Integer::sum) - 3;
             int ofBuyer = 1 + first % (MarketBench.COINS_EACH - 2) + (buyer == BORIS ? MarketBench.COINS_EACH : 0);
@@ -110,7 +110,7 @@ class RequestProperties {
             answer.value().map(ServiceRequest::id).ifPresent(requests::add);
         }
 
-        /** Mostly by the provider at the price agreed. */
+        /** The provider usually replies, at the agreed price. */
         private void reply(RequestId id, Identity seller, int number) {
             RequestTerms terms = bench.request(id).terms();
             Identity provider = terms.provider().equals(SALLY.id()) ? SALLY : SIMON;
@@ -129,7 +129,10 @@ class RequestProperties {
             answers.add(answer);
         }
 
-        /** Goods for money, money back, or money in escrow; each coin's value is somewhere, once. */
+        /**
+         * Each request ends in goods for money, a refund, or money in escrow. Each coin's value is counted exactly
+         * once.
+         */
         void moneyFollowsGoods() {
             long paid = 0;
             long open = 0;
@@ -164,22 +167,22 @@ class RequestProperties {
 
     @Property(tries = 150, edgeCases = EdgeCasesMode.NONE)
     void moneyAndGoodsMoveTogetherOrNotAtAll(@ForAll("deeds") List<Deed> deeds) {
-        Story story = new Story();
+        History history = new History();
         for (Deed deed : deeds) {
-            story.happens(deed);
-            story.moneyFollowsGoods();
+            history.happens(deed);
+            history.moneyFollowsGoods();
         }
-        story.eachRequestEndedAtMostOnce();
+        history.eachRequestEndedAtMostOnce();
         Statistics.label("somebody delivered")
-                .collect(!story.bench.witness().ended(RequestState.REPLIED).isEmpty());
+                .collect(!history.bench.witness().ended(RequestState.REPLIED).isEmpty());
         Statistics.label("somebody fell silent")
-                .collect(!story.bench.witness().ended(RequestState.EXPIRED).isEmpty());
+                .collect(!history.bench.witness().ended(RequestState.EXPIRED).isEmpty());
     }
 
     @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
     void equalCommandsGiveEqualStatesAnswersAndExpiries(@ForAll("deeds") List<Deed> deeds) {
-        Story one = new Story();
-        Story two = new Story();
+        History one = new History();
+        History two = new History();
         deeds.forEach(one::happens);
         deeds.forEach(two::happens);
         assertEquals(one.answers, two.answers);
@@ -191,9 +194,9 @@ class RequestProperties {
     @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
     void aRestoredReplicaContinuesLikeItsOriginal(
             @ForAll("deeds") List<Deed> before, @ForAll("deeds") List<Deed> after) {
-        Story original = new Story();
+        History original = new History();
         before.forEach(original::happens);
-        Story copy = original.restored();
+        History copy = original.restored();
         after.forEach(original::happens);
         after.forEach(copy::happens);
         assertEquals(original.answers, copy.answers);

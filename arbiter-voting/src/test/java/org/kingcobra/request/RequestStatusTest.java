@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
 
-/** Each refusal once, and where two apply, that the one of higher precedence is answered. A refusal leaves no trace. */
+/** Tests each refusal once, and the precedence where two apply. A refusal changes no state. */
 class RequestStatusTest {
     private static final TypeId MASSAGE = new TypeId(8);
 

@@ -40,7 +40,7 @@ class TopicTest {
     }
 
     @Test
-    void aTopicUnknownOrKnownAlreadyIsRefused() {
+    void anUnknownOrDuplicateTopicIsRefused() {
         bench.refused(MarketStatus.TOPIC_UNKNOWN, () -> bella.publish("news", bytes("x")));
         bench.refused(MarketStatus.TOPIC_UNKNOWN, () -> bella.subscribe("news"));
         bench.refused(MarketStatus.TOPIC_UNKNOWN, () -> bella.unsubscribe("news"));

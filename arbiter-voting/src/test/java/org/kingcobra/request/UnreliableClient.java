@@ -23,7 +23,7 @@ final class UnreliableClient implements Client {
 
     /** The exception that the next operation throws before it is sent. */
     Optional<RuntimeException> refusal = Optional.empty();
-    /** Whether the next answer is lost on its way. */
+    /** Whether the next answer is lost. */
     boolean losesAnswer;
 
     UnreliableClient(ServiceHarness harness, Identity identity) {
@@ -83,6 +83,6 @@ final class UnreliableClient implements Client {
 
     @Override
     public void close() {
-        // nothing is open
+        // There is nothing to close.
     }
 }

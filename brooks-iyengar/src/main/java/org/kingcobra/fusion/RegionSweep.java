@@ -25,7 +25,7 @@ final class RegionSweep {
     private long boundHi;
 
     RegionSweep(int sensorsMax) {
-        // each of the 2 * (slack + 1) <= sensors + 1 endpoints opens at most one region or isolated point
+        // Each of the 2 * (slack + 1) <= sensors + 1 endpoints opens at most one region or isolated point.
         los = new long[sensorsMax + 1];
         his = new long[sensorsMax + 1];
         weights = new int[sensorsMax + 1];
@@ -48,7 +48,7 @@ final class RegionSweep {
         // The overlap to the right of x, minus the needed overlap.
         int surplus = -1 - high;
         while (high < size) {
-            // starts before ends: a high still covers its own coordinate
+            // Starts come before ends, because a high still covers its own coordinate.
             long end = highs[high];
             long start = low < lowsEnd ? lows[low] : Long.MAX_VALUE;
             long next = Math.min(start, end);

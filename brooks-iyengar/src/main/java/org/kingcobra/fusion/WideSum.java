@@ -69,7 +69,7 @@ final class WideSum {
         long divisorLow = divisor & LOW_HALF;
         long digit = Long.divideUnsigned(top, divisorHigh);
         long rest = top - digit * divisorHigh;
-        // the guess is at most two too large
+        // The guess is at most two too large.
         while (digit > LOW_HALF || Long.compareUnsigned(digit * divisorLow, (rest << 32) + next) > 0) {
             digit--;
             rest += divisorHigh;

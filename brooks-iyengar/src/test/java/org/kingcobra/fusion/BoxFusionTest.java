@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.fusion.BoxFusion.BoxResult;
 import org.kingcobra.fusion.BoxFusion.BoxResult.Tightness;
 
-/** The boxes of FUSION 5, and what is refused. */
+/** The boxes of FUSION 5, and the inputs that are refused. */
 class BoxFusionTest {
     private static final FusionParameters THREE = new FusionParameters(3, 1);
 
@@ -80,7 +80,8 @@ class BoxFusionTest {
         for (int i = 0; i < 20_000; i++) {
             boxes.add(box(i, i + 30_000, -i, 30_000 - i));
         }
-        // 10,001 are needed: the first that many end the left and upper side, the last that many the others
+        // 10,001 boxes are needed. The first 10,001 bound the left and upper sides, and the last 10,001 the other
+        // sides.
         assertEquals(
                 new BoxResult.Fused(box(10_000, 39_999, -9_999, 20_000), Tightness.EXACT, 20_000, 20_000),
                 BoxFusion.fusePlane(new FusionParameters(20_000, 9_999), boxes));

@@ -54,7 +54,7 @@ class DetectionGoalsTest {
             return sample;
         }
 
-        /** The share that is provably disjoint at least once within the rounds. */
+        /** The share of sensors that is provably disjoint at least once within the rounds. */
         Found disjointWithin(int rounds, double biasSigmas, int runs) {
             int faultySensors = 0;
             int honest = 0;
@@ -72,7 +72,7 @@ class DetectionGoalsTest {
             return shares(faultySensors, honest, runs);
         }
 
-        /** The share that has drifted at least once within the rounds. */
+        /** The share of sensors that has drifted at least once within the rounds. */
         Found driftingWithin(int rounds, IntToDoubleFunction biasSigmas, int runs) {
             int faultySensors = 0;
             int honest = 0;
@@ -133,7 +133,7 @@ class DetectionGoalsTest {
             long[] highs = new long[sensors];
             for (int round = 0; round < 50; round++) {
                 for (int i = 0; i < sensors; i++) {
-                    lows[i] = i < faultySensors ? lie(chance, lows, highs, i) : -chance.nextInt(1000);
+                    lows[i] = i < faultySensors ? falseReading(chance, lows, highs, i) : -chance.nextInt(1000);
                     highs[i] = i < faultySensors ? lows[i] + chance.nextInt(600) : chance.nextInt(1000);
                 }
                 assertEquals(Outcome.FUSED, scratch.fuse(parameters, lows, highs, sensors, Estimator.BOUNDS_MIDPOINT));
@@ -145,8 +145,11 @@ class DetectionGoalsTest {
         }
     }
 
-    /** Anywhere, right beside an honest reading of the round before, or where the other faulty sensors are. */
-    private static long lie(Random chance, long[] lows, long[] highs, int self) {
+    /**
+     * A false reading lies anywhere, right beside an honest reading of the previous round, or beside the other faulty
+     * readings.
+     */
+    private static long falseReading(Random chance, long[] lows, long[] highs, int self) {
         return switch (chance.nextInt(4)) {
             case 0 -> chance.nextInt(4000) - 2000;
             case 1 -> highs[chance.nextInt(highs.length)] + 1;

@@ -40,7 +40,7 @@ class DetectionTest {
     }
 
     @Test
-    void aSensorThatWasPutRightDriftsNoMoreAfterNineRounds() {
+    void aRepairedSensorStopsDriftingWithinNineRounds() {
         DriftCusum state = DriftCusum.start();
         for (int round = 0; round < 1000; round++) {
             state = state.next(new Interval(500, 520), Interval.point(0));

@@ -22,7 +22,9 @@ class EstimatorErrorProperties {
     /** Half of an honest reading's width in the rounds that are built to be bad. */
     private static final long HALF_WIDTH = 1_000_000;
 
-    /** Honest readings of any width; faulty ones that start and end close to where honest ones do, where they do most harm. */
+    /**
+     * Honest readings have any width. Faulty ones start and end close to the honest ends, where they do the most harm.
+     */
     @Provide
     Arbitrary<Witnesses> rounds() {
         return Arbitraries.integers()
@@ -39,7 +41,10 @@ class EstimatorErrorProperties {
         Arbitrary<Interval> anyWidth = Samples.truthful(40);
         return Arbitraries.of(sameWidth, anyWidth)
                 .flatMap(honest -> honest.list().ofSize(sensors - tau))
-                .flatMap(honest -> faulty(honest).list().ofMaxSize(tau).map(lies -> new Witnesses(honest, lies, tau)));
+                .flatMap(honest -> faulty(honest)
+                        .list()
+                        .ofMaxSize(tau)
+                        .map(falseReadings -> new Witnesses(honest, falseReadings, tau)));
     }
 
     private static Arbitrary<Interval> faulty(List<Interval> honest) {

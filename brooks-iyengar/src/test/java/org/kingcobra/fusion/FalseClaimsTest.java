@@ -169,15 +169,15 @@ class FalseClaimsTest {
     @Test
     void repeatedRoundsDoNotConvergeWhileAFaultySensorRepeatsItself() {
         List<Interval> own = intervals("[2.7,6.7] [0,3.2] [1.5,4.5] [0.8,2.8]");
-        List<Interval> lies = intervals("[1.4,4.6] [2.7,2.71] [2.72,2.73] [2.76,2.79]");
+        List<Interval> falseReadings = intervals("[1.4,4.6] [2.7,2.71] [2.72,2.73] [2.76,2.79]");
         List<Interval> bounds = own;
         List<Fraction> estimates = List.of();
         for (int round = 0; round < 20; round++) {
             List<Interval> nextBounds = new ArrayList<>();
             List<Fraction> nextEstimates = new ArrayList<>();
-            for (Interval lie : lies) {
+            for (Interval falseReading : falseReadings) {
                 List<Interval> heard = new ArrayList<>(bounds);
-                heard.add(lie);
+                heard.add(falseReading);
                 nextBounds.add(fused(heard, 1).bounds());
                 nextEstimates.add(Notation.brooksIyengar(heard, 1));
             }

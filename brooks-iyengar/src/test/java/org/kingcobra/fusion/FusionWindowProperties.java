@@ -32,7 +32,7 @@ class FusionWindowProperties {
     }
 
     @Property(tries = 300)
-    void everyChangeGivesWhatTheFullPathGives(
+    void everyChangeGivesTheResultOfAFusionFromScratch(
             @ForAll @Size(max = 150) List<@From("changes") Change> changes,
             @ForAll @IntRange(min = 1, max = 60) int sensors,
             @ForAll Estimator with) {

@@ -114,7 +114,7 @@ class LawProperties {
     @Property
     void aLargerTauNeverLosesAPoint(@ForAll("samples") Sample sample) {
         Assume.that(2 * (sample.tau() + 1) < sample.sensors());
-        // doubled, so that every whole coordinate inside a piece is looked at
+        // The values are doubled, so that the test covers every whole coordinate inside a piece.
         List<Interval> doubled = Samples.scaled(sample.readings(), 2, 0);
         Assume.that(sample.fuses());
         FusionResult.Fused smaller = Notation.fused(doubled, sample.tau());
@@ -136,7 +136,7 @@ class LawProperties {
 
     // P7
     @Property
-    void noWiderThanTheNarrowestButTwiceTau(@ForAll("samples") Sample sample) {
+    void boundsAreNoWiderThanTheNarrowestReadingButTwiceTau(@ForAll("samples") Sample sample) {
         List<Long> widths =
                 sample.readings().stream().map(Interval::width).sorted().toList();
         long limit = widths.get(2 * sample.tau());

@@ -25,7 +25,7 @@ import org.kingcobra.fusion.FusionResult.TooFewReadings;
 class OutcomesTest {
     @Test
     void silenceOfMoreThanTauIsTooFewReadingsAndAccusesNobody() {
-        // an equivocator is in the round, yet silence comes first
+        // Silence takes precedence, although the round has an equivocator.
         FusionResult result = fuse("- - = [0,1] [0,1]", 1);
         assertEquals(new TooFewReadings(2, 4), result);
         assertEquals(List.of(), result.accused());
@@ -61,7 +61,7 @@ class OutcomesTest {
                         new Accused(6, EQUIVOCATION)),
                 result.accused());
         assertEquals(6, result.present());
-        // tau 4 is spent on the missing and the two proven ones but for one, which sensor 1 took
+        // The missing sensor and the two proven ones use three of tau = 4, and sensor 1 uses the last.
         assertEquals(interval("[2,4]"), result.bounds());
         assertEquals(List.of(region("[2,4]", 5)), result.regions());
     }
@@ -144,19 +144,22 @@ class OutcomesTest {
     void anIsolatedPointBesideARegionCountsOnce() {
         FusionResult.Fused result = fused("[0,2] [2,6] [4,6] [0,6]", 1);
         assertEquals(List.of(region("[2,2]", 3), region("[4,6]", 3)), result.regions());
-        // once something has a length, points carry no length-weighted mean
+        // Once a region has a length, isolated points have no weight in the length-weighted mean.
         assertEquals(Fraction.of(5), Notation.exact("[0,2] [2,6] [4,6] [0,6]", 1, Estimator.LENGTH_WEIGHTED));
     }
 
     @Test
     void shortIntervalsAtOneEndDragThePublishedEstimateButNotTheOthers() {
         String honest = "[0,10] [0,10] [0,10] [0,10] [0,10] ";
-        String lies = "[9,10] [9.2,9.8] [9.4,9.6]";
+        String falseReadings = "[9,10] [9.2,9.8] [9.4,9.6]";
         assertEquals(Fraction.of(5), Notation.exact(honest + "[0,10] [0,10] [0,10]", 3, Estimator.BI_MIDPOINT));
-        assertTrue(Notation.exact(honest + lies, 3, Estimator.BI_MIDPOINT).compareTo(Fraction.of(8)) > 0);
-        assertTrue(Notation.exact(honest + lies, 3, Estimator.LENGTH_WEIGHTED).compareTo(Fraction.of(53, 10)) < 0);
-        assertEquals(Fraction.of(5), Notation.exact(honest + lies, 3, Estimator.MEDIAN));
-        assertEquals(List.of(), fused(honest + lies, 3).accused());
+        assertTrue(
+                Notation.exact(honest + falseReadings, 3, Estimator.BI_MIDPOINT).compareTo(Fraction.of(8)) > 0);
+        assertTrue(Notation.exact(honest + falseReadings, 3, Estimator.LENGTH_WEIGHTED)
+                        .compareTo(Fraction.of(53, 10))
+                < 0);
+        assertEquals(Fraction.of(5), Notation.exact(honest + falseReadings, 3, Estimator.MEDIAN));
+        assertEquals(List.of(), fused(honest + falseReadings, 3).accused());
     }
 
     @Test

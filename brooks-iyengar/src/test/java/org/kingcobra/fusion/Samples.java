@@ -42,11 +42,14 @@ final class Samples {
         }
     }
 
-    /** A round with the true value 0. {@code lies} holds the faulty readings: at most tau, or as many as requested. */
-    record Witnesses(List<Interval> honest, List<Interval> lies, int tau) {
+    /**
+     * A round with the true value 0. {@code falseReadings} holds the faulty readings: at most tau, or as many as
+     * requested.
+     */
+    record Witnesses(List<Interval> honest, List<Interval> falseReadings, int tau) {
         Sample sample() {
             List<Interval> all = new ArrayList<>(honest);
-            all.addAll(lies);
+            all.addAll(falseReadings);
             return new Sample(all, tau);
         }
     }
@@ -93,7 +96,7 @@ final class Samples {
         return Combinators.combine(
                         truthful(8).list().ofSize(sensors - faultySensors),
                         readings(-14, 14).list().ofSize(faultySensors))
-                .as((honest, lies) -> new Witnesses(honest, lies, tau));
+                .as((honest, falseReadings) -> new Witnesses(honest, falseReadings, tau));
     }
 
     static List<Interval> scaled(List<Interval> readings, long factor, long shift) {

@@ -17,10 +17,10 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.LongRange;
 import org.kingcobra.fusion.Samples.Sample;
 
-/** P14 and P22 of FUSION 12, and the neighbours against definition. */
+/** P14 and P22 of FUSION 12, and the related algorithms against their definitions. */
 class ScalarProperties {
     /** The inputs of two processes: the same honest values, and different faulty ones. */
-    record Hearings(List<Fraction> honest, List<Fraction> liesToOne, List<Fraction> liesToOther) {
+    record Inputs(List<Fraction> honest, List<Fraction> liesToOne, List<Fraction> liesToOther) {
         int faultySensors() {
             return liesToOne.size();
         }
@@ -41,15 +41,15 @@ class ScalarProperties {
             return Collections.max(honest).minus(Collections.min(honest));
         }
 
-        private List<Fraction> joined(List<Fraction> lies) {
+        private List<Fraction> joined(List<Fraction> falseReadings) {
             List<Fraction> all = new ArrayList<>(honest);
-            all.addAll(lies);
+            all.addAll(falseReadings);
             return all;
         }
     }
 
     @Provide
-    Arbitrary<Hearings> hearings() {
+    Arbitrary<Inputs> hearings() {
         Arbitrary<Fraction> value = Arbitraries.longs().between(-10, 10).map(Fraction::of);
         return Arbitraries.integers()
                 .between(1, 4)
@@ -59,7 +59,7 @@ class ScalarProperties {
                                         value.list().ofSize(size - faultySensors),
                                         value.list().ofSize(faultySensors),
                                         value.list().ofSize(faultySensors))
-                                .as(Hearings::new)))
+                                .as(Inputs::new)))
                 .withoutEdgeCases();
     }
 
@@ -70,7 +70,7 @@ class ScalarProperties {
 
     // P22: contraction by floor((n - 2t - 1) / t) + 1, and the result lies in the honest hull
     @Property
-    void approximateAgreementContractsWithinTheHonestHull(@ForAll("hearings") Hearings hearings) {
+    void approximateAgreementContractsWithinTheHonestHull(@ForAll("hearings") Inputs hearings) {
         int faultySensors = hearings.faultySensors();
         Fraction one = ScalarAlgorithms.approximateAgreement(hearings.one(), faultySensors);
         Fraction other = ScalarAlgorithms.approximateAgreement(hearings.other(), faultySensors);
@@ -82,7 +82,7 @@ class ScalarProperties {
 
     // P22: contraction 2t/n; faulty sensors within delta can lead at most t * delta / n out of the honest hull
     @Property
-    void fastConvergenceContractsNearTheHonestHull(@ForAll("hearings") Hearings hearings) {
+    void fastConvergenceContractsNearTheHonestHull(@ForAll("hearings") Inputs hearings) {
         int faultySensors = hearings.faultySensors();
         Fraction delta = hearings.spread();
         Fraction one = ScalarAlgorithms.fastConvergence(hearings.one(), faultySensors, delta)

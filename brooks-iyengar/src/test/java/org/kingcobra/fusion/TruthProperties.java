@@ -36,8 +36,9 @@ class TruthProperties {
                                 Arbitraries.just(first),
                                 Samples.readings(-14, 14)
                                         .list()
-                                        .ofSize(first.lies().size()))
-                        .as((one, lies) -> new Views(one, new Witnesses(one.honest(), lies, one.tau()))))
+                                        .ofSize(first.falseReadings().size()))
+                        .as((one, falseReadings) ->
+                                new Views(one, new Witnesses(one.honest(), falseReadings, one.tau()))))
                 .withoutEdgeCases();
     }
 
@@ -115,7 +116,7 @@ class TruthProperties {
     void theOverlapGivesALowerBoundOnTheFaultySensors(@ForAll("overrun") Witnesses witnesses) {
         Sample sample = witnesses.sample();
         int atLeast = sample.sensors() - NaiveOracle.maxOverlap(sample.readings());
-        assertTrue(witnesses.lies().size() >= atLeast);
+        assertTrue(witnesses.falseReadings().size() >= atLeast);
         if (sample.fuse() instanceof FusionResult.NoQuorum noQuorum) {
             assertEquals(atLeast, noQuorum.minFaulty());
             assertTrue(noQuorum.minFaulty() > sample.tau());

@@ -54,11 +54,11 @@ class WorkedExamplesTest {
 
     @Test
     void e3TheSameSensorsAsTheSecondProcessorSeesThem() {
-        for (String lie : List.of("[0.9,4.1]", "[-0.9,4.1]")) {
-            FusionResult.Fused result = fused(FOUR + lie, 1);
+        for (String falseReading : List.of("[0.9,4.1]", "[-0.9,4.1]")) {
+            FusionResult.Fused result = fused(FOUR + falseReading, 1);
             assertEquals(CLASSIC_REGIONS, result.regions());
             assertEquals(interval("[1.5,3.2]"), result.bounds());
-            assertEquals(Fraction.of(683, 260), exact(FOUR + lie, 1, BI_MIDPOINT));
+            assertEquals(Fraction.of(683, 260), exact(FOUR + falseReading, 1, BI_MIDPOINT));
         }
     }
 

@@ -1,4 +1,4 @@
-/** Tests of the pure fusion library; {@code NaiveOracle} is the slow second opinion. */
+/** Tests of the pure fusion library; {@code NaiveOracle} is the slow reference implementation. */
 @NullMarked
 package org.kingcobra.fusion;
 

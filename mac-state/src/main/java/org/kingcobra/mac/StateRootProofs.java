@@ -43,7 +43,7 @@ final class StateRootProofs {
         if (nowMicros < nextMicros.get()) {
             return Optional.empty();
         }
-        if (nowMicros > 0) { // before the first agreed time there is no interval to wait for
+        if (nowMicros > 0) { // Before the first agreed time there is no interval to wait for.
             nextMicros.set(LongMath.saturatedAdd(nowMicros, INTERVAL_MICROS));
         }
         return Optional.of(space.roots());

@@ -106,7 +106,7 @@ class TransferRule {
             state.work.spend(state.hops.archiveSteps(found));
             found = state.hops.previous(found);
         }
-        // callers read this hop and the one before
+        // Callers read this hop and the one before.
         state.work.spend(state.hops.archiveSteps(found));
         state.work.spend(state.hops.archiveSteps(state.hops.previous(found)));
         return found;

@@ -179,7 +179,7 @@ public final class Wallet {
 
     private CompletableFuture<Reply> submit(Client client, long number, int service, ByteString command) {
         return client.submit(service, command).whenComplete((reply, failure) -> {
-            if (failure == null || failure instanceof ResultForgottenException) { // it was executed
+            if (failure == null || failure instanceof ResultForgottenException) { // The command was executed.
                 answered(number);
             }
         });
@@ -224,7 +224,7 @@ public final class Wallet {
             write(entry);
             isWritten = true;
         } finally {
-            if (!isWritten) { // then it is not sent either
+            if (!isWritten) { // A command that cannot be recorded is not sent.
                 release(coins, number);
             }
         }
@@ -241,7 +241,7 @@ public final class Wallet {
                     .setOwner(owner)
                     .addAllAnswered(answered)
                     .build());
-        } catch (UncheckedIOException e) { // it will be sent when the program settles
+        } catch (UncheckedIOException e) { // The command will be sent when the program settles.
             answered.remove(number);
             e.addSuppressed(reason);
             throw e;

@@ -33,7 +33,10 @@ class BudgetTest {
 
     private final Cast cast = Cast.withThreeCoins();
 
-    /** A coin to oneself, as often as a command can name it: 36 such envelopes used to leave a gigabyte in every replica. */
+    /**
+     * An envelope transfers one coin to its holder as often as it can. Without a budget, 36 of them would leave a
+     * gigabyte in every replica.
+     */
     @Test
     void aCoinLeavesABoundedNumberOfHopsInAPeriod() {
         List<Spend> roundAbout =
@@ -68,7 +71,7 @@ class BudgetTest {
         assertTrue(tooEarly.inHand().get(0).move(BOB.id()).join().allDone());
     }
 
-    /** To and fro between two keys of one owner is the same coin. */
+    /** Moves between two keys of one owner count against the same coin. */
     @Test
     void movingBetweenTwoKeysDoesNotEvadeTheBudget() {
         for (int hop = 0; hop < MOVES; hop++) {
@@ -81,7 +84,7 @@ class BudgetTest {
         cast.refused(LedgerStatus.COIN_MOVED_TOO_OFTEN, ALICE, LedgerCommands.transfer(List.of(spend(1, MOVES, BOB))));
     }
 
-    /** Each new participant stays permanently: a coin that is sent on to ever new keys gets less far. */
+    /** Each new participant is stored permanently. So a coin that goes to a new key each time has fewer moves. */
     @Test
     void aCoinIntroducesFewNewcomersInAPeriod() {
         Identity holder = ALICE;
@@ -119,8 +122,8 @@ class BudgetTest {
     }
 
     /**
-     * Queries for a client's own coins in one envelope with commands that are undone: they used to keep every replica
-     * busy for 23 s.
+     * One envelope mixes queries for a client's coins with commands that are undone. Without a limit it would occupy
+     * every replica for 23 s.
      */
     @Test
     void queriesWaitWhenTheirClientHasUsedItsShareOfTheBatch() {

@@ -43,7 +43,7 @@ final class CoinOperations {
     private record Named(int serial, int hop, int receiver) {}
 
     final PureLedger ledger;
-    /** Answers that were given: a property that never sees one of them proves nothing about it. */
+    /** The statuses that have occurred. A property proves nothing about a status that it never meets. */
     final Set<LedgerStatus> reached = EnumSet.noneOf(LedgerStatus.class);
 
     private final LedgerModel model = new LedgerModel(CONFIGURATION.budget());
@@ -68,7 +68,8 @@ final class CoinOperations {
             flush();
             compareAll();
         } catch (BrokenInvariantError e) {
-            // one type of failure for all, or jqwik takes two samples of one bug for two bugs and does not shrink
+            // All failures have one type. Otherwise jqwik takes two samples of one bug for two bugs, and does not
+            // shrink.
             throw new AssertionFailedError(e.getMessage(), e);
         }
     }
@@ -247,7 +248,7 @@ final class CoinOperations {
         model.advanceTo(ledger.nowMicros());
     }
 
-    /** Which coins go is the ledger's choice: the model checks their value and whose they were, and follows. */
+    /** The ledger chooses the coins. The model checks their value and their holder, and then follows that choice. */
     private void pay(Step step) {
         int payer = step.actor() == Step.HOLDER ? 0 : step.actor();
         long amount = step.coin();

@@ -144,7 +144,8 @@ class DecoderProperties {
                 .as((command, place, value, otherPlace, otherValue) -> {
                     byte[] bytes = command.toByteArray();
                     bytes[place % bytes.length] = value;
-                    // most damage to the first bytes is noticed at once; the second hits the fields after the name
+                    // Most damage to the first bytes is noticed at once, so the second change hits the fields after the
+                    // name.
                     int fields = NamedRequest.decode(command)
                             .map(named -> named.name().length() + 4)
                             .orElse(2);

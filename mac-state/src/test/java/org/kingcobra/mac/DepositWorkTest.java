@@ -12,7 +12,7 @@ import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 
-/** The search for a deposit pays before it looks, and only for the coins that it passes. */
+/** The search for a deposit pays before it scans, and only for the coins that it passes. */
 class DepositWorkTest {
     private static final int COINS = 200_000;
 

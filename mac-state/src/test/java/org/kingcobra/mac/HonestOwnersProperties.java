@@ -35,8 +35,8 @@ import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.MacTransaction.Moves;
 
 /**
- * An owner pays with two devices that know nothing of each other and that crash at any step: before and after a payment is written down,
- * sent, executed, answered. A sent command may be executed much later. Beside her, a cheat promises coins twice.
+ * An owner pays with two independent devices. They may crash before or after a payment is recorded, sent, executed or
+ * answered. A sent command may execute much later. Meanwhile a cheat promises coins twice.
  */
 class HonestOwnersProperties {
     private static final Identity MINT = ServiceHarness.identity("mint");
@@ -300,7 +300,7 @@ class HonestOwnersProperties {
             isCalm = false;
         }
 
-        /** Promises a coin to one shop, and gives it away in one of the ways that there are. */
+        /** Promises a coin to one shop, and gives it away in one of the possible ways. */
         private void cheat(int way) {
             MacCoin coin = freeCoinOfTheCheat();
             long deadline = ledger.nowMicros() + SLIP_MICROS;

@@ -46,8 +46,9 @@ class LedgerProperties {
         }
         Set<LedgerStatus> expected = EnumSet.range(LedgerStatus.DONE, LedgerStatus.COIN_NAMED_TWICE);
         expected.add(LedgerStatus.COIN_MOVED_TOO_OFTEN);
-        expected.remove(LedgerStatus.RECEIVER_UNKNOWN); // the model names receivers by their keys
-        expected.remove(LedgerStatus.HOP_TOO_LONG_AGO); // takes more moves of one coin than there are steps
+        expected.remove(LedgerStatus.RECEIVER_UNKNOWN); // The model names receivers by their keys.
+        expected.remove(
+                LedgerStatus.HOP_TOO_LONG_AGO); // This status needs more moves of one coin than there are steps.
         expected.removeAll(REACHED);
         assertEquals(Set.of(), expected);
     }
@@ -62,7 +63,7 @@ class LedgerProperties {
         CoinOperations one = new CoinOperations(TransferRule::new);
         CoinOperations other = new CoinOperations(TransferRule::new);
         one.run(steps.subList(0, STEPS / 2));
-        // the root of one is taken on the way, of the other only at the end: that must not matter
+        // One ledger computes its root after each step, and the other only at the end. That must not matter.
         assertEquals(one.ledger.root(), one.ledger.restored().root());
         one.run(steps.subList(STEPS / 2, STEPS));
         other.run(steps.subList(0, STEPS / 2));

@@ -136,7 +136,7 @@ class MacClientTest {
     }
 
     @Test
-    void theMintIssuesAndTheReaperHarvests() {
+    void theMintIssuesAndTheReaperReaps() {
         Answer<CoinId> minted = wallet(MINT).mint(1, 3, ALICE.id()).join();
         assertEquals(Optional.of(new CoinId(4)), minted.value());
         assertEquals(

@@ -18,11 +18,11 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Tests of the test: a ledger whose rule of transfer has a bug must fail the property that the real one passes, and the sample must
- * shrink to the few steps that show the bug.
+ * A ledger with a bug in its transfer rule must fail the property that the real one passes. The sample must shrink to
+ * the few steps that show the bug.
  */
 class PlantedBugProperties {
-    /** The sample that is left when nothing more can be taken away. */
+    /** The expected sample after shrinking. */
     @Retention(RetentionPolicy.RUNTIME)
     @interface ShrinksTo {
         String[] value();
@@ -84,7 +84,7 @@ class PlantedBugProperties {
         return LedgerProperties.steps(100);
     }
 
-    /** Turns the failure that is wanted into success, and everything else into failure. */
+    /** Turns the expected failure into success, and any other outcome into failure. */
     static final class IsFoundAndShrunk implements AroundPropertyHook {
         @Override
         public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {

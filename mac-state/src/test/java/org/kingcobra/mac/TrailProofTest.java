@@ -80,7 +80,7 @@ class TrailProofTest {
         SpaceRoots renamed = new SpaceRoots(roots);
         TrailProof forged = new TrailProof(proof.trail(), renamed);
         assertEquals("expected collections of the state in question", forged.reasonAgainst(COIN, stateRoot()));
-        // nor of a state that truly has such names: it is no ledger's
+        // The proof also fails for a state that really has these names, because that is no ledger's state.
         assertEquals(
                 "expected the state of a ledger, with its hops and participants",
                 forged.reasonAgainst(COIN, renamed.root()));
@@ -133,7 +133,7 @@ class TrailProofTest {
         }
     }
 
-    /** No client can pay for it there. */
+    /** No client can pay for hashing such a state. */
     @Test
     void aVeryLargeStateIsOpenedOnceASecond() {
         StateRootProofs openings = new StateRootProofs(new StateSpace("large", new Journal()));

@@ -23,8 +23,9 @@ import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Retire;
 
 /**
- * Runs the stories under {@code src/test/resources/transcripts}: a line {@code > who command} and the reply that is expected under
- * it. With the system property {@code transcripts.rewrite} the replies are written anew, to be read before they are kept.
+ * Runs the transcripts under {@code src/test/resources/transcripts}: a line {@code > client command} and the reply that
+ * is expected under it. With the system property {@code transcripts.rewrite} the replies are rewritten; review them
+ * before you commit them.
  */
 class TranscriptTest {
     private static final Path FOLDER = Path.of("src/test/resources/transcripts");

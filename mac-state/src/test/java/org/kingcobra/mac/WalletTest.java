@@ -301,7 +301,7 @@ class WalletTest {
         assertRefused(new FailingClient(cast.harness, CAROL), disk);
     }
 
-    /** Also if all that it says is that nothing is left to send. */
+    /** This holds even if the memory only records that nothing is left to send. */
     @Test
     void aMemoryWithoutPaymentsBelongsToItsGroupToo() {
         FailingClient client = program();

@@ -93,22 +93,22 @@ final class Readings {
 
     /** Accuses a sensor if it signed another reading to the client than the one that counts in the group. */
     void show(ShowReading show, Invocation call) {
-        SignedReading told = show.told();
-        long round = told.reading().round();
-        call.require(told.receiver().equals(call.client()), FusionStatus.SIGNED_TO_SOMEBODY_ELSE);
-        Reading ordered = counted(new GetReading(told.channel(), told.rules(), told.sensor(), round));
-        call.require(!ordered.equals(told.reading()), FusionStatus.READINGS_AGREE);
+        SignedReading shown = show.told();
+        long round = shown.reading().round();
+        call.require(shown.receiver().equals(call.client()), FusionStatus.SIGNED_TO_SOMEBODY_ELSE);
+        Reading ordered = counted(new GetReading(shown.channel(), shown.rules(), shown.sensor(), round));
+        call.require(!ordered.equals(shown.reading()), FusionStatus.READINGS_AGREE);
         state.service.spend(FusionLimits.SIGNATURE_STEPS
                 + call.ordered().origin().envelope().size() / BYTES_PER_STEP);
         // The envelope only names the group, so that of another service's command or of a clock reading serves too.
         call.require(
-                told.isSigned(OfflineVerifier.groupOf(call.ordered()), Ed25519.fastest()),
+                shown.isSigned(OfflineVerifier.groupOf(call.ordered()), Ed25519.fastest()),
                 FusionStatus.SIGNATURE_DOES_NOT_VERIFY);
-        SensorKey key = new SensorKey(told.channel(), told.sensor());
+        SensorKey key = new SensorKey(shown.channel(), shown.sensor());
         state.book.setRecord(key, state.book.record(key).plus(Counts.EQUIVOCATED));
-        EquivocationProof proof = new EquivocationProof(told, ordered.lo(), ordered.hi());
+        EquivocationProof proof = new EquivocationProof(shown, ordered.lo(), ordered.hi());
         state.book.accuse(
-                state.channel(told.channel()),
+                state.channel(shown.channel()),
                 key,
                 new SensorEvidence(AccusationKind.EQUIVOCATION, round, proof.encode()),
                 call);

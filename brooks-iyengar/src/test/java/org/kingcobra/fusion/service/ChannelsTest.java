@@ -118,7 +118,7 @@ class ChannelsTest {
         create(ROOM, rules(1, 0));
         FusionConfig attic = configOf(create("attic", rules(1, 0)));
         long idle = FusionLimits.CHANNEL_LEASES.idleMicros();
-        rig.harness.advanceTo(idle); // nobody knew the time before
+        rig.harness.advanceTo(idle); // The group did not know the time before.
         rig.harness.advanceTo(idle + idle / 2);
         rig.execute(sensor(1), new SubmitReadings(attic, List.of(new Reading(0, 1, 2))));
         rig.harness.advanceTo(2 * idle - 1);

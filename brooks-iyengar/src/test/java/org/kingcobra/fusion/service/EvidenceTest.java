@@ -35,7 +35,7 @@ class EvidenceTest {
 
     private final FusionRig rig = FusionRig.of(4, 1);
 
-    /** All are right but the last sensor. */
+    /** All sensors are correct except the last. */
     private void round(long round, long[] last) {
         rig.submitAll(round, GOOD, interval(12, 22), interval(11, 21));
         rig.submit(4, round, last[0], last[1]);
@@ -213,7 +213,10 @@ class EvidenceTest {
         assertEquals(List.of(), rig.evidence(4));
     }
 
-    /** Two pairs that each agree on something, in turn: every sensor looks faulty to the others, and tau says that one may be. */
+    /**
+     * Two pairs of sensors disagree, each pair in turn. So every sensor looks faulty to the others, although tau allows
+     * only one.
+     */
     @Test
     void moreAlarmsThanTauAreAWrongTauAndAccuseNobody() {
         for (long round = 0; round < 30; round++) {

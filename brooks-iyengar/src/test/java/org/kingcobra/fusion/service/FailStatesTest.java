@@ -101,7 +101,7 @@ class FailStatesTest {
         rig.submitAll(0, interval(10, 20), interval(12, 22), interval(11, 21));
         rig.reconfigure(rules(3, 1));
         assertEquals(Counts.NONE, rig.record(1).counts());
-        // the round goes on under the new rules, for which all sign again
+        // The round continues under the new rules, and all sensors sign again.
         rig.submitAll(0, interval(110, 120), interval(112, 122), interval(111, 121));
         Fused fused = (Fused) rig.closed(0);
         assertEquals(new Interval(111, 121), fused.bounds());

@@ -136,7 +136,7 @@ class FusionClientTest {
     }
 
     @Test
-    void closedRoundsAreHeard() {
+    void subscribersReceiveClosedRounds() {
         List<ClosedRound> heard = new ArrayList<>();
         owner.create(ROOM, rules(1, 0)).join();
         Client.Subscription subscription = owner.listen(ROOM, heard::add);

@@ -59,7 +59,10 @@ class HonestSensorsTest {
                 return (sensor + round) % 2 == 0 ? 0 : WIDTH;
             }
         },
-        /** One sensor against all others, for long: they lean to the one side as far as they can, and it leans to the other. */
+        /**
+         * One sensor opposes all others for many rounds. They lean as far as they can to one side, and it leans to the
+         * other.
+         */
         ADVERSARIAL {
             @Override
             int below(int sensor, long round, Random chance) {
@@ -77,7 +80,10 @@ class HonestSensorsTest {
         abstract int below(int sensor, long round, Random chance);
     }
 
-    /** As many sensors as tau allows are faulty together, and report what just misses the truth. Some rounds lack sensors. */
+    /**
+     * As many sensors as tau allows are faulty together, and their readings just miss the truth. Some rounds lack
+     * sensors.
+     */
     @ParameterizedTest
     @EnumSource(Offset.class)
     @Tag("full")
@@ -120,11 +126,11 @@ class HonestSensorsTest {
 
     private static void measure(long round, Offset offset, Random chance, List<List<Reading>> readings) {
         long truth = chance.nextInt(1_000) - 500L;
-        int lie = chance.nextInt(2 * WIDTH) - WIDTH;
+        int falseReading = chance.nextInt(2 * WIDTH) - WIDTH;
         for (int sensor = 0; sensor < SENSORS; sensor++) {
             long lo = sensor < SENSORS - FAULTY
                     ? truth - offset.below(sensor, round, chance)
-                    : truth + (lie < 0 ? lie - WIDTH : lie + 1);
+                    : truth + (falseReading < 0 ? falseReading - WIDTH : falseReading + 1);
             if (chance.nextInt(16) > 0) {
                 readings.get(sensor).add(new Reading(round, lo, lo + WIDTH));
             }
@@ -213,7 +219,7 @@ class HonestSensorsTest {
                         >= needed);
     }
 
-    /** By number from 1. Real data lies beside the checkout where it is present at all. */
+    /** The thermometers by number, from 1. The test is skipped unless the data set lies beside the checkout. */
     private static List<Map<Integer, Interval>> thermometers(int halfWidth) throws IOException {
         Path file = Path.of("").toAbsolutePath().resolve("../../shared/data/intel-lab-temperature.csv");
         assumeTrue(Files.isRegularFile(file), "real data is not here");

@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** A sensor measures a round again after each restart, and gets something else each time. */
+/** A sensor measures a round again after each restart, and gets another value each time. */
 class HonestSignerProperties {
     private enum Act {
         SIGN,

@@ -54,7 +54,7 @@ class ReadingsTest {
         assertEquals(List.of(), rig.accused);
     }
 
-    /** A sensor's program that starts anew and measures the round again. */
+    /** A sensor's program restarts and measures the round again. */
     @Test
     void anotherIntervalForTheSameRoundIsRefusedAndHeldAgainstNobody() {
         rig.submitAll(0, interval(27, 67), interval(28, 68), interval(26, 66), interval(27, 67));
@@ -184,7 +184,7 @@ class ReadingsTest {
         rig.close(0L, 1L);
         Reply reply = rig.submit(1, new Reading(0, 1, 2), new Reading(9_999, 1, 2), new Reading(1, 1, 2));
         assertFalse(reply.effective());
-        assertTrue(reply.is(FusionStatus.ROUND_TOO_FAR_AHEAD)); // the gravest
+        assertTrue(reply.is(FusionStatus.ROUND_TOO_FAR_AHEAD)); // The gravest status wins.
     }
 
     @Test

@@ -31,22 +31,24 @@ class TwoFacedSensorTest {
     };
 
     /** The readings that S5 sends to S1 to S4, each with a half-width of 1.6. */
-    private static final long[][] LIES = {interval(14, 46), interval(-6, 26), interval(26, 58), interval(9, 41)};
+    private static final long[][] FALSE_READINGS = {
+        interval(14, 46), interval(-6, 26), interval(26, 58), interval(9, 41)
+    };
 
-    private static List<SensorReport> view(long[] lie) {
+    private static List<SensorReport> view(long[] falseReading) {
         List<SensorReport> view = new ArrayList<>();
         for (long[] honest : HONEST) {
             view.add(SensorReport.reading(honest[0], honest[1]));
         }
-        view.add(SensorReport.reading(lie[0], lie[1]));
+        view.add(SensorReport.reading(falseReading[0], falseReading[1]));
         return view;
     }
 
     @Test
     void receiversThatFuseDirectReadingsDisagree() {
         ReceiverViews views = new ReceiverViews(new FusionParameters(5, 1), Estimator.BI_MIDPOINT);
-        for (long[] lie : LIES) {
-            views.add(view(lie));
+        for (long[] falseReading : FALSE_READINGS) {
+            views.add(view(falseReading));
         }
         assertEquals(Fraction.of(683, 26), views.estimates().get(0)); // E1
         assertEquals(Fraction.of(683, 26), views.estimates().get(3)); // E3
@@ -61,11 +63,11 @@ class TwoFacedSensorTest {
         List<FusionResult> results = new ArrayList<>();
         for (FusionRig replica : replicas) {
             replica.submitAll(0, HONEST);
-            for (long[] lie : LIES) {
-                replica.submit(5, 0, lie[0], lie[1]);
+            for (long[] falseReading : FALSE_READINGS) {
+                replica.submit(5, 0, falseReading[0], falseReading[1]);
             }
             results.add(replica.closed(0));
-            views.add(view(LIES[0])); // the first that reached the order
+            views.add(view(FALSE_READINGS[0])); // The first reading that was ordered counts.
         }
         assertEquals(Fraction.of(0), views.disagreement());
         assertEquals(1, results.stream().distinct().count());
@@ -75,10 +77,10 @@ class TwoFacedSensorTest {
     @Test
     void aReceiverProvesThatItsReadingDiffersFromTheOrderedOne() {
         FusionRig rig = FusionRig.of(5, 1);
-        SignedReading told = rig.told(5, STRANGER, new Reading(0, LIES[2][0], LIES[2][1]));
+        SignedReading told = rig.told(5, STRANGER, new Reading(0, FALSE_READINGS[2][0], FALSE_READINGS[2][1]));
         assertTrue(rig.show(STRANGER, told).is(FusionStatus.NOTHING_TO_COMPARE));
         rig.submitAll(0, HONEST);
-        rig.submit(5, 0, LIES[0][0], LIES[0][1]);
+        rig.submit(5, 0, FALSE_READINGS[0][0], FALSE_READINGS[0][1]);
         assertTrue(rig.show(STRANGER, told).isDone());
         assertProven(rig, told);
     }
@@ -86,9 +88,9 @@ class TwoFacedSensorTest {
     @Test
     void theProofHoldsAsLongAsTheRoundsResultIsKept() {
         FusionRig rig = FusionRig.of(5, 1);
-        SignedReading told = rig.told(5, STRANGER, new Reading(0, LIES[2][0], LIES[2][1]));
+        SignedReading told = rig.told(5, STRANGER, new Reading(0, FALSE_READINGS[2][0], FALSE_READINGS[2][1]));
         rig.submitAll(0, HONEST);
-        rig.submit(5, 0, LIES[0][0], LIES[0][1]);
+        rig.submit(5, 0, FALSE_READINGS[0][0], FALSE_READINGS[0][1]);
         rig.close(0L);
         assertTrue(rig.restored().show(STRANGER, told).isDone());
         assertProven(rig, told);
@@ -101,7 +103,7 @@ class TwoFacedSensorTest {
         assertEquals(EvidenceClass.PROOF, accused.evidenceClass());
         assertEquals(told.sensor(), accused.sensor());
         EquivocationProof proof = EquivocationProof.decode(accused.evidence()).orElseThrow();
-        assertEquals(new EquivocationProof(told, LIES[0][0], LIES[0][1]), proof);
+        assertEquals(new EquivocationProof(told, FALSE_READINGS[0][0], FALSE_READINGS[0][1]), proof);
         assertTrue(proof.isAgainst(told.sensor(), ServiceHarness.groupId(), Ed25519.fastest()));
         assertFalse(proof.isAgainst(STRANGER.id(), ServiceHarness.groupId(), Ed25519.fastest()));
         assertFalse(proof.isAgainst(told.sensor(), Digest.ZERO, Ed25519.fastest()));
@@ -122,7 +124,7 @@ class TwoFacedSensorTest {
     }
 
     @Test
-    void nobodyMakesUpASecondFaceOfAnHonestSensor() {
+    void nobodyCanForgeASecondReadingOfAnHonestSensor() {
         FusionRig rig = FusionRig.of(5, 1);
         rig.submit(1, 0, 27, 67);
         SignedReading told = rig.told(1, STRANGER, new Reading(0, 27, 67));
@@ -159,7 +161,7 @@ class TwoFacedSensorTest {
         FusionRig other = FusionRig.of(5, 1);
         for (FusionRig replica : List.of(one, other)) {
             replica.submitAll(0, HONEST);
-            replica.submit(5, 0, LIES[1][0], LIES[1][1]);
+            replica.submit(5, 0, FALSE_READINGS[1][0], FALSE_READINGS[1][1]);
         }
         assertEquals(one.closed(0), other.closed(0));
         assertEquals(List.of(), one.accused);

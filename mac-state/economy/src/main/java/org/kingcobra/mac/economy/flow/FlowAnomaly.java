@@ -105,7 +105,7 @@ public record FlowAnomaly<P>(P party, Measure measure, long sharePpm, long media
                 .map(share -> Math.abs(share - sorted[middle]))
                 .sorted()
                 .toArray()[middle];
-        int quartile = Math.min(sorted.length * 3 / 4, sorted.length - 3); // a pair must not mask itself
+        int quartile = Math.min(sorted.length * 3 / 4, sorted.length - 3); // A pair must not mask itself.
         return Math.max(DEVIATION_PPM_MIN, Math.max(absolute, sorted[quartile] - sorted[middle]));
     }
 }

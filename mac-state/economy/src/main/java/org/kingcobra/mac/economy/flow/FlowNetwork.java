@@ -88,7 +88,7 @@ final class FlowNetwork {
     private static <E> Map<E, Double> solve(Graph<Integer, E> graph, int source, int sink) {
         try {
             return new DinicMFImpl<>(graph).getMaximumFlow(source, sink).getFlowMap();
-        } catch (StackOverflowError e) { // JGraphT recurses along each path; augmentPaths does the work instead
+        } catch (StackOverflowError e) { // JGraphT recurses along each path, so augmentPaths does the work instead.
             return Map.of();
         }
     }

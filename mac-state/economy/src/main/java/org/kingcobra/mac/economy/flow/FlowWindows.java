@@ -70,7 +70,7 @@ public final class FlowWindows<P extends Comparable<P>> {
                 + graphs.stream().mapToInt(graph -> graph.parties().size()).sum());
         for (MoneyFlowGraph<P> graph : graphs) {
             for (P party : graph.parties()) {
-                if (!party.equals(source) && !party.equals(sink)) { // one node each keeps paths short
+                if (!party.equals(source) && !party.equals(sink)) { // One node for each keeps the paths short.
                     network.add(latest[all.index(party)], nodes, all.volume());
                     latest[all.index(party)] = nodes++;
                 }

@@ -158,7 +158,7 @@ public final class PovertyProgramme<P extends Comparable<P>> {
             given.set(donor.getKey(), donor.getValue() - amount);
             received.set(recipient.getKey(), recipient.getValue() - amount);
         }
-        // if one side is exhausted, more budget is worth nothing, so the two prices cancel
+        // If one side is exhausted, more budget is worth nothing, so the two prices cancel.
         Plan<P> plan = new Plan<>(
                 transfers,
                 after(transfers),

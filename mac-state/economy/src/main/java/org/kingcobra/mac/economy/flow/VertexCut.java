@@ -35,7 +35,7 @@ public record VertexCut<P extends Comparable<P>>(P source, P sink, List<P> parti
             return Optional.empty();
         }
         int size = graph.parties().size();
-        FlowNetwork network = new FlowNetwork(2 * size); // party i receives at node i and pays from node size + i
+        FlowNetwork network = new FlowNetwork(2 * size); // Party i receives at node i, and pays from node size + i.
         for (int party = 0; party < size; party++) {
             network.add(party, size + party, 1);
             for (int payee : graph.payees[party]) {

@@ -154,7 +154,7 @@ public final class BillOfMaterials {
                 .mapToDouble(item -> oneLevel(item, cost, values))
                 .toArray());
         for (int i = 0; i < items.length; i++) {
-            values[items[i]] = solved[i] + 0.0; // no negative zero
+            values[items[i]] = solved[i] + 0.0; // This avoids a negative zero.
         }
     }
 

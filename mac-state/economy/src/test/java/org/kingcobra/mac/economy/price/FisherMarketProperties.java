@@ -46,7 +46,8 @@ class FisherMarketProperties {
     }
 
     @Property(tries = 60)
-    void aSoldOutGoodMovesNoOtherPriceAndIsJustTooDear(@ForAll @Size(12) List<@IntRange(max = 3) Integer> numbers) {
+    void aSoldOutGoodMovesNoOtherPriceAndIsJustTooExpensive(
+            @ForAll @Size(12) List<@IntRange(max = 3) Integer> numbers) {
         FisherMarket.Builder with = FisherMarket.builder(3, 3).supply(2, 0);
         FisherMarket.Builder without = FisherMarket.builder(3, 2);
         for (int buyer = 0; buyer < 3; buyer++) {
