@@ -87,6 +87,7 @@ class ArchitectureTest {
             testing: bft crypto engine execution membership order schema service state verify wire
             time: bft schema service state
             idempotency: bft schema service state
+            events: bft schema typed
             metrics: bft
             verify: backup bft crypto execution log membership order schema wire
             text:

@@ -88,7 +88,10 @@ public interface Client extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " gathers no receipts");
     }
 
-    /** Subscribes to the events of a type that typed services publish without a subject, as {@link #subscribe} does. */
+    /**
+     * Subscribes to the events of a type that typed services publish without a subject, as {@link #subscribe} does. A program
+     * that must get every event uses an {@code EventFollower} instead.
+     */
     default <E> Subscription on(Class<E> type, Consumer<? super E> listener) {
         return on(type, "", listener);
     }

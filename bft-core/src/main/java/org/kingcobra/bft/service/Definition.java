@@ -185,6 +185,28 @@ public final class Definition {
         service.state().quota().setCapacity(since, bytes);
     }
 
+    /**
+     * Keeps the newest events of this service in its state, so that an {@code EventFollower} can resume after a crash. The
+     * oldest event is dropped when either limit is exceeded, but the newest one always stays. Every client that the group
+     * permits can read the retained events to which it could have subscribed.
+     *
+     * <p>A running service declares this after {@link #since}, and changes the limits in the same way. A retained event has
+     * at most 1 MiB less 256 bytes: publishing a larger one throws an {@link IllegalStateException}.
+     *
+     * @param events the most events, of all types and subjects together
+     * @param bytes the most heap on each replica, beside the {@link #capacity}. An event counts as its encoding, its name,
+     *     its subject and at most 287 bytes
+     * @throws IllegalArgumentException if a limit is below 1, or this version has a retention already
+     */
+    public void retainEvents(long events, long bytes) {
+        checkArgument(
+                events > 0 && bytes > 0,
+                "expected to retain at least 1 event and 1 byte, got %s and %s",
+                events,
+                bytes);
+        service.retainEvents(since, events, bytes);
+    }
+
     /** The version in force. Only handlers may ask, because the constructor runs before it is known. */
     public int version() {
         return space().version();

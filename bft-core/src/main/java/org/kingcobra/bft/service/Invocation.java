@@ -115,7 +115,7 @@ public final class Invocation {
 
     /**
      * Sends an event to the listeners of all typed services, and to clients' {@link Client#on} once the command has
-     * taken effect.
+     * taken effect. A service that {@linkplain Definition#retainEvents retains events} also keeps it for followers.
      */
     public void publish(Object event) {
         publish("", event);
@@ -127,7 +127,10 @@ public final class Invocation {
         int version = service.state().version();
         if (service.sinceOfEvent(codec) <= version) {
             Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
-            context.publish(NamedRequest.topic(type, subject), service.state().encode(codec, event));
+            String topic = NamedRequest.topic(type, subject);
+            ByteString body = service.state().encode(codec, event);
+            service.retain(command, topic, body);
+            context.publish(topic, body);
             context.broadcast(codec.copy(event, version));
         }
     }

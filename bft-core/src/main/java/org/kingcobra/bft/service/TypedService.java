@@ -25,9 +25,11 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -70,6 +72,9 @@ final class TypedService implements Dispatcher {
     private final Service untyped;
     private int newestVersion = Mount.FIRST_VERSION;
 
+    /** Null unless some version retains events, so other services have no such collection. */
+    private @Nullable EventLog eventLog;
+
     TypedService(StateSpace space, Function<Definition, ?> factory) {
         state = new ServiceState(space);
         timers = new ServiceTimers(this, state);
@@ -107,6 +112,39 @@ final class TypedService implements Dispatcher {
     void listen(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {
         checkDefining();
         listeners.add(new Listener(type, since, consumer));
+    }
+
+    /** The query is the library's own, so it is not among the {@link #declarations()} and not in the described schema. */
+    void retainEvents(int since, long events, long bytes) {
+        checkDefining();
+        hasVersion(since);
+        EventLog log = eventLog == null ? new EventLog(state) : eventLog;
+        eventLog = log;
+        log.setRetention(since, events, bytes);
+        Declaration query = new Declaration(
+                Kind.QUERY,
+                ReadEvents.nameFor(state.space().name()),
+                since,
+                RecordCodec.of(ReadEvents.class),
+                Optional.of(RecordCodec.of(ReadEvents.Page.class)));
+        requests.add(new Handler(query, (read, unused) -> log.read(withDeclaredEvent((ReadEvents) read))));
+    }
+
+    /** A follower of the wrong service would wait for ever. One declared type suffices, as others may be of later versions. */
+    private ReadEvents withDeclaredEvent(ReadEvents read) {
+        RefusedException.unless(
+                read.topics().stream()
+                        .map(topic -> eventVersions.get(topic.split("/", 2)[0]))
+                        .anyMatch(since -> since != null && since <= state.version()),
+                CoreStatus.MALFORMED_COMMAND,
+                state.space().name() + " declares none of these events: declare them with service.event(...)");
+        return read;
+    }
+
+    void retain(Ordered cause, String topic, ByteString event) {
+        if (eventLog != null) {
+            eventLog.append(cause, topic, event);
+        }
     }
 
     void add(LeasedMap<?, ?> map) {
@@ -162,6 +200,9 @@ final class TypedService implements Dispatcher {
                 .forEach(each -> each.versions()
                         .forEach(version ->
                                 schema.add(new Fingerprint(each.label(), version, each.fingerprint(version)))));
+        if (eventLog != null) {
+            schema.addAll(eventLog.fingerprints());
+        }
         return List.copyOf(schema);
     }
 
@@ -188,7 +229,7 @@ final class TypedService implements Dispatcher {
     void describe(ApiSchema.Builder schema, String service, int version) {
         for (String name : requests.names()) {
             Handler newest = requests.find(name, version);
-            if (newest != null) {
+            if (newest != null && declarations.contains(newest.declaration())) {
                 Declaration request = newest.declaration();
                 ApiSchema.Kind kind = request.kind() == Kind.QUERY ? ApiSchema.Kind.QUERY : ApiSchema.Kind.COMMAND;
                 schema.add(service, kind, version, request.type(), request.result());

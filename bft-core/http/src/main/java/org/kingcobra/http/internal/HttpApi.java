@@ -8,6 +8,7 @@ import com.google.common.base.Joiner;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
@@ -50,6 +51,7 @@ import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
+import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -67,6 +69,9 @@ public final class HttpApi {
     static final String EVENT_STREAM = "text/event-stream";
     static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     static final String LAST_EVENT_ID = "Last-Event-ID";
+    static final String SUBJECT = "subject";
+    static final String AFTER = "after";
+    static final String TYPES = "types";
 
     /** A new version of a service is served this much later. */
     private static final Duration SCHEMA_LIFETIME = Duration.ofSeconds(1);
@@ -82,6 +87,15 @@ public final class HttpApi {
 
         /** Sends text of the stream. Text that comes before {@link #stream} waits for it. */
         void send(String text);
+
+        /** Begins a stream of events, and sends the source's text as fast as the reader takes it. Returns at the stream's end. */
+        void pull(String first, TextSource source) throws InterruptedException;
+    }
+
+    /** The text of a stream, piece by piece. */
+    interface TextSource {
+        /** The next text, which is "" if none has come for a moment. A problem ends the stream. */
+        String next() throws HttpProblem, InterruptedException;
     }
 
     private final Client client;
@@ -160,6 +174,10 @@ public final class HttpApi {
             exchange.respond(HttpProblem.of(e.reply()).response());
         } catch (ClientException | CompletionException e) {
             exchange.respond(unanswered(causeOf(e)).response());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            exchange.respond(
+                    unanswered(new NotSentException("the gateway stops")).response());
         }
     }
 
@@ -188,13 +206,14 @@ public final class HttpApi {
                                 + IDEMPOTENCY_KEY + ".");
     }
 
-    private void route(HttpRequest request, ByteString body, Exchange exchange) throws HttpProblem {
+    private void route(HttpRequest request, ByteString body, Exchange exchange)
+            throws HttpProblem, InterruptedException {
         QueryStringDecoder uri =
                 QueryStringDecoder.builder().semicolonIsNormalChar(true).build(request.uri());
         HttpRoutes known = routes();
         Entry entry = known.byPath().get(uri.path());
         boolean isDescription = uri.path().equals("/openapi.json");
-        if (entry == null && !isDescription) {
+        if (entry == null && !isDescription && !known.streams().containsKey(uri.path())) {
             throw new HttpProblem(
                     HttpResponseStatus.NOT_FOUND,
                     "UNKNOWN_PATH",
@@ -215,9 +234,9 @@ public final class HttpApi {
                     .response();
             refusal.headers().set(HttpHeaderNames.ALLOW, Joiner.on(", ").join(methods));
             exchange.respond(refusal);
-        } else if (entry == null) {
+        } else if (isDescription) {
             exchange.respond(response(HttpResponseStatus.OK, JSON, OpenApi.of(known, token.isPresent())));
-        } else if (entry.kind() == Kind.EVENT) {
+        } else if (entry == null || entry.kind() == Kind.EVENT) {
             stream(known, uri, request.headers(), exchange);
         } else {
             String json = request.method().equals(HttpMethod.GET)
@@ -316,12 +335,61 @@ public final class HttpApi {
         return response(HttpResponseStatus.OK, JSON, ByteString.copyFromUtf8(decoded(known, path, reply.result())));
     }
 
-    /** Each event has its number as its id. The event {@code gap} says that numbers are left out. */
-    private void stream(HttpRoutes known, QueryStringDecoder uri, HttpHeaders headers, Exchange exchange) {
+    /** Streams the events of one type, or of those that {@code types} names. They are resumed if the service retains them. */
+    private void stream(HttpRoutes known, QueryStringDecoder uri, HttpHeaders headers, Exchange exchange)
+            throws HttpProblem, InterruptedException {
         Map<String, String> parameters = parameters(uri);
-        checkArgument(parameters.keySet().stream().allMatch("subject"::equals), "expected no parameter but subject");
-        String topic = known.at(uri.path()).name()
-                + (parameters.getOrDefault("subject", "").isEmpty() ? "" : "/" + parameters.get("subject"));
+        boolean isOfOneType = !known.streams().containsKey(uri.path());
+        List<String> allowed = isOfOneType ? List.of(SUBJECT, AFTER) : List.of(TYPES, SUBJECT, AFTER);
+        checkArgument(allowed.containsAll(parameters.keySet()), "expected no parameters but %s", allowed);
+        List<String> paths =
+                isOfOneType ? List.of(uri.path()) : known.pathsOfTypes(uri.path(), parameters.getOrDefault(TYPES, ""));
+        Map<String, String> pathsByName =
+                Maps.uniqueIndex(paths, path -> known.at(path).name());
+        String service = known.at(paths.get(0)).service();
+        String subject = parameters.getOrDefault(SUBJECT, "");
+        // A reader that reconnects keeps its URL, so the header is newer than the parameter.
+        Optional<String> after = Optional.ofNullable(headers.get(LAST_EVENT_ID, parameters.get(AFTER)));
+        try (EventFollower<ByteString> follower =
+                EventFollower.ofBytes(client, service, subject, List.copyOf(pathsByName.keySet()))) {
+            RetainedEventStream events =
+                    new RetainedEventStream(follower, pathsByName, !isOfOneType, known, this::freshRoutes);
+            exchange.pull(events.begin(after), () -> nextText(events));
+        } catch (RefusedException e) {
+            if (!e.is(CoreStatus.UNKNOWN_REQUEST)) {
+                throw e;
+            } else if (!isOfOneType || parameters.containsKey(AFTER)) {
+                throw new HttpProblem(
+                        HttpResponseStatus.NOT_IMPLEMENTED,
+                        "EVENTS_NOT_RETAINED",
+                        "The service retains no events. Stream one type from now on, or let the service retain them.");
+            }
+            streamLive(known, uri.path(), subject, headers, exchange);
+        }
+    }
+
+    private HttpRoutes freshRoutes() {
+        routes.invalidateAll();
+        return routes();
+    }
+
+    private String nextText(RetainedEventStream events) throws HttpProblem, InterruptedException {
+        try {
+            return events.next();
+        } catch (RefusedException e) {
+            throw HttpProblem.of(e.reply());
+        } catch (ClientException e) {
+            Throwable cause = causeOf(e);
+            throw unanswered(
+                    cause instanceof ClientNotPermittedException
+                            ? cause
+                            : new NotSentException("the gateway has lost the group: connect again"));
+        }
+    }
+
+    /** Each event has its number as its id. The event {@code gap} says that numbers are left out. */
+    private void streamLive(HttpRoutes known, String path, String subject, HttpHeaders headers, Exchange exchange) {
+        String topic = known.at(path).name() + (subject.isEmpty() ? "" : "/" + subject);
         String resumed = headers.get(LAST_EVENT_ID);
         checkArgument(
                 resumed == null || resumed.matches("\\d{1,18}"),
@@ -333,7 +401,7 @@ public final class HttpApi {
             if (before >= 0 && event.number() != before + 1) {
                 exchange.send("event: gap\ndata: {\"after\":" + before + ",\"next\":" + event.number() + "}\n\n");
             }
-            exchange.send("id: " + event.number() + "\ndata: " + decoded(known, uri.path(), event.payload()) + "\n\n");
+            exchange.send("id: " + event.number() + "\ndata: " + decoded(known, path, event.payload()) + "\n\n");
         }));
     }
 

@@ -75,7 +75,7 @@ public final class HttpListener implements AutoCloseable {
     private static final int LINGER_SECONDS = 2;
     private static final int DRAIN_SECONDS_MAX = 20;
 
-    /** @param requestTime for a request to arrive, from the connection's start or the last response on */
+    /** The most connections, and the time for a request to arrive after the connection opens or a response leaves. */
     public record Limits(int connections, Duration requestTime) {}
 
     private final HttpApi api;
@@ -151,10 +151,18 @@ public final class HttpListener implements AutoCloseable {
         if (!Uninterruptibles.awaitTerminationUninterruptibly(calls, DRAIN_SECONDS_MAX, TimeUnit.SECONDS)) {
             log.accept("the gateway stops before the group has answered all HTTP requests");
         }
+        if (!loop.isShuttingDown()) {
+            loop.submit(() -> {})
+                    .awaitUninterruptibly(); // A loop that stops closes its channels before it runs the last writes.
+        }
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    /** All fields are for the event loop only. */
+    private static HttpContent chunk(String text) {
+        return new DefaultHttpContent(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+    }
+
+    /** All fields but the channel are for the event loop only. */
     private final class Connection extends SimpleChannelInboundHandler<HttpObject> implements HttpApi.Exchange {
         private final Channel channel;
         private ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -310,23 +318,57 @@ public final class HttpListener implements AutoCloseable {
         public void stream(Client.Subscription subscription) {
             loop.execute(() -> {
                 endCall();
-                isStreaming = true;
-                HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-                head.headers()
-                        .set(HttpHeaderNames.CONTENT_TYPE, HttpApi.EVENT_STREAM)
-                        .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
-                HttpUtil.setTransferEncodingChunked(
-                        head, requireNonNull(request).protocolVersion().equals(HttpVersion.HTTP_1_1));
-                var unusedHead = channel.writeAndFlush(head);
-                earlyEvents.forEach(this::writeEvent);
-                earlyEvents.clear();
-                setTimer(loop.scheduleAtFixedRate(() -> writeEvent(":\n\n"), 0, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS));
-                var unusedEnd = channel.closeFuture().addListener(closed -> {
-                    setTimer(null);
-                    subscription.close();
-                });
-                channel.config().setAutoRead(true); // This notices when the reader leaves.
+                beginStream();
+                var unused = channel.closeFuture().addListener(closed -> subscription.close());
             });
+        }
+
+        private void beginStream() {
+            isStreaming = true;
+            HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+            head.headers()
+                    .set(HttpHeaderNames.CONTENT_TYPE, HttpApi.EVENT_STREAM)
+                    .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
+            HttpUtil.setTransferEncodingChunked(
+                    head, requireNonNull(request).protocolVersion().equals(HttpVersion.HTTP_1_1));
+            var unusedHead = channel.writeAndFlush(head);
+            earlyEvents.forEach(this::writeEvent);
+            earlyEvents.clear();
+            setTimer(loop.scheduleAtFixedRate(() -> writeEvent(":\n\n"), 0, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS));
+            var unusedEnd = channel.closeFuture().addListener(closed -> setTimer(null));
+            channel.config().setAutoRead(true); // This notices when the reader leaves.
+        }
+
+        /** The call goes on while the stream does, so the connections still bound the threads. */
+        @Override
+        public void pull(String first, HttpApi.TextSource source) throws InterruptedException {
+            loop.submit(this::beginStream).sync();
+            try {
+                String text = first;
+                while (sendAndWait(text)) {
+                    text = source.next();
+                }
+            } catch (HttpProblem problem) {
+                var unused =
+                        sendAndWait("event: problem\ndata: " + problem.json().toStringUtf8() + "\n\n");
+            } finally {
+                loop.execute(() -> {
+                    var unused = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+                    endCall();
+                    close();
+                });
+            }
+        }
+
+        /** Waits until the socket has taken the text. Returns false if the reader has left, or the gateway stops. */
+        private boolean sendAndWait(String text) throws InterruptedException {
+            ChannelFuture sent = text.isEmpty() ? channel.newSucceededFuture() : channel.writeAndFlush(chunk(text));
+            while (!sent.await(1, TimeUnit.SECONDS)) {
+                if (calls.isShutdown()) {
+                    return false;
+                }
+            }
+            return sent.isSuccess() && channel.isActive() && !calls.isShutdown();
         }
 
         @Override
@@ -338,8 +380,7 @@ public final class HttpListener implements AutoCloseable {
             if (!isStreaming) {
                 earlyEvents.add(text);
             } else if (channel.isWritable()) {
-                var unused = channel.writeAndFlush(
-                        new DefaultHttpContent(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
+                var unused = channel.writeAndFlush(chunk(text));
             } else {
                 close();
             }

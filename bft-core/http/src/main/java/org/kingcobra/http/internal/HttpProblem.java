@@ -3,6 +3,7 @@ package org.kingcobra.http.internal;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -16,15 +17,22 @@ final class HttpProblem extends Exception {
 
     private final int status;
     private final String reason;
+    private final ImmutableMap<String, String> extensions;
 
     /**
      * @param reason a constant for programs: a service's refusal, a status of the group, or one of the gateway
      * @param detail a sentence for people
      */
     HttpProblem(HttpResponseStatus status, String reason, String detail) {
+        this(status, reason, detail, ImmutableMap.of());
+    }
+
+    /** @param extensions further fields of the problem */
+    HttpProblem(HttpResponseStatus status, String reason, String detail, ImmutableMap<String, String> extensions) {
         super(detail, null, false, false);
         this.status = status.code();
         this.reason = reason;
+        this.extensions = extensions;
     }
 
     /** The problem of a reply that is not done. */
@@ -49,22 +57,20 @@ final class HttpProblem extends Exception {
                 : HttpResponseStatus.CONFLICT;
     }
 
+    ByteString json() {
+        return JsonText.of(ImmutableMap.<String, Object>builder()
+                .put("type", "about:blank")
+                .put("title", HttpResponseStatus.valueOf(status).reasonPhrase())
+                .put("status", status)
+                .put("detail", requireNonNull(getMessage()))
+                .put("reason", reason)
+                .putAll(extensions)
+                .buildOrThrow());
+    }
+
     FullHttpResponse response() {
         HttpResponseStatus code = HttpResponseStatus.valueOf(status);
-        FullHttpResponse response = HttpApi.response(
-                code,
-                MEDIA_TYPE,
-                JsonText.of(ImmutableMap.of(
-                        "type",
-                        "about:blank",
-                        "title",
-                        code.reasonPhrase(),
-                        "status",
-                        status,
-                        "detail",
-                        requireNonNull(getMessage()),
-                        "reason",
-                        reason)));
+        FullHttpResponse response = HttpApi.response(code, MEDIA_TYPE, json());
         if (code.equals(HttpResponseStatus.UNAUTHORIZED)) {
             response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
         } else if (code.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {

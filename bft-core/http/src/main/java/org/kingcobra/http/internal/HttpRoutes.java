@@ -1,10 +1,13 @@
 package org.kingcobra.http.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.Multimaps;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,6 +24,7 @@ import org.kingcobra.bft.schema.ApiSchema.Member;
 final class HttpRoutes {
     private final ApiSchema schema;
     private final SortedMap<String, Entry> byPath = new TreeMap<>();
+    private final SortedMap<String, SortedMap<String, String>> streams = new TreeMap<>();
 
     /** A path ends with the last word of a name, or with the whole name if the service has that word twice. */
     HttpRoutes(ApiSchema schema, Predicate<Entry> isServed) {
@@ -30,6 +34,13 @@ final class HttpRoutes {
                 .forEach((path, entries) -> entries.stream()
                         .filter(isServed)
                         .forEach(entry -> byPath.put(entries.size() == 1 ? path : path(entry, entry.name()), entry)));
+        byPath.forEach((path, entry) -> {
+            String stream = "/" + entry.service() + "/events";
+            if (entry.kind() == Kind.EVENT && !byPath.containsKey(stream)) {
+                streams.computeIfAbsent(stream, unused -> new TreeMap<>())
+                        .put(path.substring(stream.length() + 1), path);
+            }
+        });
     }
 
     private static String path(Entry entry, String name) {
@@ -46,6 +57,25 @@ final class HttpRoutes {
 
     SortedMap<String, Entry> byPath() {
         return Collections.unmodifiableSortedMap(byPath);
+    }
+
+    /** The paths that stream several types of events in one order. Each has the paths of its types, by their last part. */
+    SortedMap<String, SortedMap<String, String>> streams() {
+        return Collections.unmodifiableSortedMap(streams);
+    }
+
+    /**
+     * The paths of the types in a list such as {@code Reserved,Expired}. The caller names each type, so a stream never skips
+     * one that it has promised, whatever a later version adds.
+     */
+    List<String> pathsOfTypes(String stream, String types) {
+        SortedMap<String, String> paths = requireNonNull(streams.get(stream), stream);
+        List<String> named = Splitter.on(',').splitToStream(types).distinct().toList();
+        checkArgument(
+                paths.keySet().containsAll(named),
+                "expected the parameter types, with some of %s",
+                String.join(",", paths.keySet()));
+        return named.stream().map(type -> requireNonNull(paths.get(type))).toList();
     }
 
     /** The entry of a path that is served. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.schema.ApiSchema.Member;
 /** Describes the gateway's paths in OpenAPI 3.1. The schemas are those of {@link JsonEncoder} and {@link JsonDecoder}. */
 final class OpenApi {
     private static final String PROBLEM = "Problem";
+    private static final String FAILED = "The request was refused, or has failed.";
     private static final ImmutableMap<String, Object> TEXT = ImmutableMap.of("type", "string");
 
     private final HttpRoutes routes;
@@ -52,11 +54,14 @@ final class OpenApi {
                                         "detail",
                                         TEXT,
                                         "reason",
+                                        TEXT,
+                                        RetainedEventStream.OLDEST,
                                         TEXT)));
         Map<String, Object> paths = new TreeMap<>();
         routes.byPath()
                 .forEach((path, entry) -> paths.put(
                         path, ImmutableMap.of(routes.takesGet(entry) ? "get" : "post", operation(path, entry))));
+        routes.streams().forEach((path, types) -> paths.put(path, ImmutableMap.of("get", stream(path, types))));
         return ImmutableMap.of(
                 "openapi",
                 "3.1.0",
@@ -77,20 +82,72 @@ final class OpenApi {
                         ImmutableMap.of("token", ImmutableMap.of("type", "http", "scheme", "bearer"))));
     }
 
+    /** The stream of several types of one service. */
+    private Map<String, Object> stream(String path, Map<String, String> pathsByType) {
+        List<Entry> events = pathsByType.values().stream().map(routes::at).toList();
+        Map<String, Object> types = ImmutableMap.of(
+                "type",
+                "array",
+                "minItems",
+                1,
+                "items",
+                ImmutableMap.of("type", "string", "enum", List.copyOf(pathsByType.keySet())));
+        List<Object> parameters = new ArrayList<>(streamParameters());
+        parameters.add(
+                0,
+                ImmutableMap.of(
+                        "name", HttpApi.TYPES, "in", "query", "required", true, "explode", false, "schema", types));
+        Map<String, Object> responses = streamResponses(ImmutableMap.of(
+                "anyOf", events.stream().map(event -> schema(event.type())).toList()));
+        responses.put("default", problem(FAILED));
+        return ImmutableMap.of(
+                "operationId",
+                operationId(path),
+                "tags",
+                List.of(events.get(0).service()),
+                "description",
+                "Several types of events in one order. The service must retain its events.",
+                "parameters",
+                parameters,
+                "responses",
+                responses);
+    }
+
+    private static List<Object> streamParameters() {
+        Map<String, Object> position = ImmutableMap.of(
+                "type",
+                "string",
+                "description",
+                "The id after which the stream begins, or '" + RetainedEventStream.OLDEST + "'.");
+        return List.of(
+                parameter(HttpApi.SUBJECT, "query", false, TEXT),
+                parameter(HttpApi.AFTER, "query", false, position),
+                parameter(HttpApi.LAST_EVENT_ID, "header", false, position));
+    }
+
+    private static Map<String, Object> streamResponses(Object data) {
+        return new TreeMap<>(ImmutableMap.of(
+                "200", body("The data of each event.", HttpApi.EVENT_STREAM, data),
+                "410", problem("The id is beyond the service's retention, or belongs to another history.")));
+    }
+
+    private static Map<String, Object> problem(String description) {
+        return body(description, HttpProblem.MEDIA_TYPE, reference(PROBLEM));
+    }
+
+    private static String operationId(String path) {
+        return path.substring(1).replaceAll("\\W", "_");
+    }
+
     private Map<String, Object> operation(String path, Entry entry) {
         Map<String, Object> operation = new LinkedHashMap<>();
-        operation.put("operationId", path.substring(1).replaceAll("\\W", "_"));
+        operation.put("operationId", operationId(path));
         operation.put("tags", List.of(entry.service()));
         Map<String, Object> responses = new TreeMap<>();
-        responses.put(
-                "default", body("The request was refused, or has failed.", HttpProblem.MEDIA_TYPE, reference(PROBLEM)));
+        responses.put("default", problem(FAILED));
         if (entry.kind() == Kind.EVENT) {
-            operation.put(
-                    "parameters",
-                    List.of(
-                            parameter("subject", "query", false, TEXT),
-                            parameter(HttpApi.LAST_EVENT_ID, "header", false, TEXT)));
-            responses.put("200", body("The data of each event.", HttpApi.EVENT_STREAM, schema(entry.type())));
+            operation.put("parameters", streamParameters());
+            responses.putAll(streamResponses(schema(entry.type())));
         } else {
             responses.put(
                     "200",

@@ -1,11 +1,14 @@
 package org.kingcobra.http.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,10 +61,12 @@ class HttpGatewayIT {
     private final ReplicaGroup group = Replicas.embedded(
             4,
             Services.mount(Shelf::new),
+            Services.mount(Till::new),
             IdempotencyService.mount(Identities.wellKnown("authority").id(), List.of(GATEWAY.id())));
     private final Client client = group.client(GATEWAY);
     private final List<HttpListener> listeners = new ArrayList<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
+    private final List<String> ids = new ArrayList<>();
     private int port;
 
     /** A service with a command, a query, a refusal and an event. */
@@ -88,6 +94,28 @@ class HttpGatewayIT {
                 call.require(add.amount() > 0, Refusal.NOT_POSITIVE);
                 call.publish(new Added(add.sku(), add.amount()));
                 return counts.update(add.sku(), new Count(0), old -> new Count(old.amount() + add.amount()));
+            });
+        }
+    }
+
+    /** A service that retains four events, two for each command. */
+    public static final class Till {
+        public record Sell(String sku) implements Command<String> {}
+
+        public record Sold(String sku) {}
+
+        public record Paid(long receipt) {}
+
+        public Till(Definition service) {
+            service.retainEvents(4, 1 << 20);
+            service.event(Sold.class);
+            service.event(Paid.class);
+            service.command(Sell.class, (sell, call) -> {
+                for (String sku : Splitter.on(',').split(sell.sku())) {
+                    call.publish(new Sold(sku));
+                    call.publish(new Paid(call.nextId()));
+                }
+                return "";
             });
         }
     }
@@ -231,6 +259,65 @@ class HttpGatewayIT {
         }
     }
 
+    private Iterator<String> open(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<Stream<String>> response = http.send(request.build(), HttpResponse.BodyHandlers.ofLines());
+        assertEquals(200, response.statusCode());
+        return response.body().filter(line -> line.length() > 1).iterator();
+    }
+
+    /** The next lines of a stream, without the hashes of their ids. It notes each whole id. */
+    private String read(Iterator<String> stream, int count) {
+        List<String> lines = ImmutableList.copyOf(Iterators.limit(stream, count));
+        lines.stream().filter(line -> line.startsWith("id: ")).forEach(line -> ids.add(line.substring(4)));
+        return String.join(" | ", lines).replace('"', '\'').replaceAll("-[0-9a-f]{16}", "");
+    }
+
+    private void sell(String skus) {
+        client.call(new Till.Sell(skus));
+    }
+
+    @Test
+    void retainedEventsResumeAfterTheLastEventIdAlsoThroughAnotherGateway() throws Exception {
+        serve();
+        sell("tea");
+        Iterator<String> sold = open(get("/till/events/Sold"));
+        assertEquals("id: 2", read(sold, 1));
+        sell("milk");
+        assertEquals("id: 3 | data: {'sku':'milk'} | id: 4", read(sold, 3));
+        listeners.remove(0).close();
+        assertFalse(sold.hasNext());
+
+        sell("rice");
+        serve();
+        assertEquals(
+                "event: Paid | id: 4 | data: {'receipt':2} | event: Sold | id: 5 | data: {'sku':'rice'}",
+                read(open(get("/till/events?types=Sold,Paid&after=oldest").header("Last-Event-ID", ids.get(1))), 6));
+        assertEquals("id: 3 | data: {'sku':'milk'}", read(open(get("/till/events/Sold?after=oldest")), 2));
+    }
+
+    @Test
+    void aLostPositionIsAProblemBeforeTheStreamAndWithinIt() throws Exception {
+        serve();
+        Iterator<String> sold = open(get("/till/events/Sold"));
+        assertEquals("id: 0", read(sold, 1));
+        sell("a,b,c");
+        assertEquals("event: problem", sold.next());
+        JsonNode problem = JSON.readTree(sold.next().substring("data: ".length()));
+        assertEquals("BEYOND_RETENTION", problem.get("reason").asText());
+        assertFalse(sold.hasNext());
+
+        assertEquals("410 BEYOND_RETENTION", outcome(get("/till/events/Sold").header("Last-Event-ID", ids.get(0))));
+        assertEquals(
+                "id: 3 | data: {'sku':'b'}",
+                read(open(get("/till/events/Sold?after=" + problem.get("oldest").asText())), 2));
+        assertEquals("410 OTHER_HISTORY", outcome(get("/till/events/Sold?after=4-0000000000000000")));
+        assertEquals("400 INVALID_REQUEST", outcome(get("/till/events/Sold").header("Last-Event-ID", "4")));
+        assertEquals("400 INVALID_REQUEST", outcome(get("/till/events")));
+        assertEquals("400 INVALID_REQUEST", outcome(get("/till/events?types=Sold,Added")));
+        assertEquals("501 EVENTS_NOT_RETAINED", outcome(get("/shelf/events?types=Added")));
+        assertEquals("501 EVENTS_NOT_RETAINED", outcome(get("/shelf/events/Added?after=oldest")));
+    }
+
     @Test
     void aGroupThatIsGoneIsAProblemWithoutEffectAndEndsTheGateway() throws Exception {
         serve();
@@ -275,11 +362,14 @@ class HttpGatewayIT {
 
     @Test
     void theDescriptionListsOnlyTheServedPathsAndNeverTheIdempotencyService() throws Exception {
-        serve(Optional.empty(), 16, entry -> !entry.name().equals("Echo"));
+        serve(
+                Optional.empty(),
+                16,
+                entry -> !entry.name().equals("Echo") && !entry.service().equals("till"));
         JsonNode api = JSON.readTree(http.send(get("/openapi.json").build(), HttpResponse.BodyHandlers.ofString())
                 .body());
         assertEquals(
-                List.of("/shelf/Add", "/shelf/CountOf", "/shelf/events/Added"),
+                List.of("/shelf/Add", "/shelf/CountOf", "/shelf/events", "/shelf/events/Added"),
                 ImmutableList.copyOf(api.get("paths").fieldNames()));
         api.findValuesAsText("$ref")
                 .forEach(reference -> assertTrue(api.at(reference.substring(1)).isObject(), reference));
@@ -288,5 +378,6 @@ class HttpGatewayIT {
                 api.at("/components/schemas/Add/required").toString());
         assertEquals("404 UNKNOWN_PATH", outcome(post("/shelf/Echo", "{'text':''}")));
         assertEquals("404 UNKNOWN_PATH", outcome(post("/idempotency/ExecuteOnce", "{}")));
+        assertEquals("404 UNKNOWN_PATH", outcome(get("/till/events?types=Sold")));
     }
 }

@@ -1,0 +1,61 @@
+package org.kingcobra.bft.internal.typed;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+
+/**
+ * The query for one page of a service's retained events. It names topics as a subscription does, so it reaches no event that
+ * its client could not have subscribed to. The answer to an ordered read is replicated state, so these records never change.
+ *
+ * @param after counts only with {@link Start#POSITION}
+ */
+public record ReadEvents(Start start, Position after, List<String> topics) {
+    /** The most topics in one query. */
+    public static final int TOPICS_MAX = 256;
+
+    /** The beginning of a page. */
+    public enum Start {
+        POSITION,
+        OLDEST,
+        NEWEST
+    }
+
+    /** The number of an event, and a hash of the stream up to that event. Both are 0 before the first event. */
+    public record Position(long number, long hash) {
+        public static final Position START = new Position(0, 0);
+    }
+
+    /** One event, with the agreed time of the command that published it. */
+    public record Event(Position position, long timeMicros, String topic, ByteString body) {}
+
+    /** The end of a page, or the reason why there is none. */
+    public enum Outcome {
+        CAUGHT_UP,
+        MORE,
+        BEYOND_RETENTION,
+        OTHER_HISTORY
+    }
+
+    /**
+     * The answer. A page with {@link Outcome#MORE} does not depend on later events, so replicas agree on it under load.
+     *
+     * @param position the last event that was examined. Without a page, it is the position before the oldest retained event
+     */
+    public record Page(Outcome outcome, List<Event> events, Position position) {}
+
+    public ReadEvents {
+        checkArgument(
+                !topics.isEmpty() && topics.size() <= TOPICS_MAX,
+                "expected 1 to %s types of events, got %s",
+                TOPICS_MAX,
+                topics.size());
+        topics = List.copyOf(topics);
+    }
+
+    /** The name under which the query travels to a service. No class has such a name. */
+    public static String nameFor(String service) {
+        return "kingcobra.ReadEvents/" + service;
+    }
+}

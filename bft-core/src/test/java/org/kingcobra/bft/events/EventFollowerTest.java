@@ -1,0 +1,316 @@
+package org.kingcobra.bft.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.events.Diary.Change;
+import org.kingcobra.bft.events.Diary.EraseLater;
+import org.kingcobra.bft.events.Diary.Erased;
+import org.kingcobra.bft.events.Diary.Write;
+import org.kingcobra.bft.events.Diary.WriteAbout;
+import org.kingcobra.bft.events.Diary.Written;
+import org.kingcobra.bft.events.PositionLostException.Reason;
+import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+class EventFollowerTest {
+    private static final Mount PLAIN = Diary.mount(service -> {});
+
+    private ServiceHarness group = ServiceHarness.with(Diary.retaining(3));
+
+    private Client client() {
+        return group.client("alice");
+    }
+
+    private void write(String... texts) {
+        for (String text : texts) {
+            client().call(new Write(text));
+        }
+    }
+
+    private void writeMany(int count, String text) {
+        ByteString write = NamedRequest.payloadOf(new Write(text));
+        group.executeTogether(
+                        ServiceHarness.identity("alice"),
+                        NamedRequest.TAG,
+                        IntStream.range(0, count).mapToObj(unused -> write).toList())
+                .forEach(reply -> assertTrue(reply.isDone(), reply::toString));
+    }
+
+    private EventFollower<Change> follower() {
+        return EventFollower.of(client(), Diary.NAME, Change.class);
+    }
+
+    private EventFollower<Change> after(EventPosition position) {
+        EventFollower<Change> follower = follower();
+        follower.seek(EventPosition.parse(position.toString()));
+        return follower;
+    }
+
+    private EventFollower<Change> fromOldest() {
+        EventFollower<Change> follower = follower();
+        follower.seekToOldest();
+        return follower;
+    }
+
+    private static <E> EventPage<E> page(EventFollower<E> follower) throws InterruptedException {
+        return follower.poll(Duration.ZERO).orElseThrow();
+    }
+
+    private static List<String> texts(EventPage<? extends Change> page) {
+        return page.events().stream()
+                .map(event -> event.value() instanceof Written written
+                        ? written.text()
+                        : "-" + ((Erased) event.value()).text())
+                .toList();
+    }
+
+    private static PositionLostException lost(EventFollower<?> follower) {
+        return assertThrows(PositionLostException.class, () -> page(follower));
+    }
+
+    private long retained() throws InterruptedException {
+        EventFollower<Change> follower = follower();
+        follower.seekToNewest();
+        return page(follower).position().number() - lost(follower()).oldest().number();
+    }
+
+    @Test
+    void eventsOfAllTypesComeInOneOrderAlsoFromTimers() throws InterruptedException {
+        write("a");
+        client().call(new EraseLater("a"));
+        group.advance(Duration.ofSeconds(2));
+        write("b");
+        EventPage<Change> page = page(follower());
+        assertEquals(List.of("a", "-a", "b"), texts(page));
+        EventPage.Event<Change> erased = page.events().get(1);
+        assertEquals(
+                List.of(2L, "Erased", Instant.ofEpochSecond(2)),
+                List.of(erased.position().number(), erased.name(), erased.time()));
+        assertEquals(List.of("b"), texts(page(after(erased.position()))));
+    }
+
+    @Test
+    void aFollowerThatHasCaughtUpGetsOnlyNewEvents() throws InterruptedException {
+        EventFollower<Change> follower = follower();
+        assertEquals(new EventPage<>(List.of(), EventPosition.START, true), page(follower));
+        assertEquals(Optional.empty(), follower.poll(Duration.ZERO));
+        write("a");
+        assertEquals(List.of("a"), texts(page(follower)));
+        assertEquals(Optional.empty(), follower.poll(Duration.ZERO));
+        follower.close();
+        assertThrows(IllegalStateException.class, follower::next);
+    }
+
+    @Test
+    void theLastPositionWithinTheRetentionResumesAndTheOneBeforeItIsLost() throws InterruptedException {
+        write("a");
+        EventPosition afterA = page(follower()).position();
+        write("b", "c", "d");
+        assertEquals(List.of("b", "c", "d"), texts(page(after(afterA))));
+        assertEquals(afterA, lost(follower()).oldest());
+
+        write("e");
+        EventFollower<Change> late = after(afterA);
+        PositionLostException lost = lost(late);
+        assertEquals(Reason.BEYOND_RETENTION, lost.reason());
+        assertEquals(List.of("c", "d", "e"), texts(page(after(lost.oldest()))));
+        assertEquals(Reason.BEYOND_RETENTION, lost(late).reason());
+        write("f");
+        late.seekToOldest();
+        assertEquals(List.of("d", "e", "f"), texts(page(late)));
+    }
+
+    @Test
+    void bytesLimitTheRetentionButTheNewestEventStays() throws InterruptedException {
+        group = ServiceHarness.with(Diary.mount(service -> service.retainEvents(100, 3 * 288)));
+        write("a", "b", "c", "d");
+        assertEquals(List.of("b", "c", "d"), texts(page(fromOldest())));
+        write("x".repeat(1_000));
+        assertEquals(List.of("x".repeat(1_000)), texts(page(fromOldest())));
+        write("e", "f");
+        assertEquals(List.of("e", "f"), texts(page(fromOldest())));
+    }
+
+    @Test
+    void aRefusedCommandNeitherAddsAnEventNorDropsOne() throws InterruptedException {
+        write("a", "b", "c");
+        assertThrows(RefusedException.class, () -> write("refused!"));
+        EventPage<Change> before = page(follower());
+        assertEquals(List.of("a", "b", "c"), texts(before));
+        write("d");
+        assertEquals(
+                4, page(after(before.position())).events().get(0).position().number());
+    }
+
+    @Test
+    void aPositionSurvivesASnapshot() throws InterruptedException {
+        write("a", "b");
+        EventPosition afterB = page(follower()).position();
+        write("c");
+        ServiceHarness original = group;
+        group = group.restoredCopy();
+        write("d", "e");
+        assertEquals(List.of("c", "d", "e"), texts(page(after(afterB))));
+        original.client("alice").call(new Write("d"));
+        original.client("alice").call(new Write("e"));
+        assertEquals(original.stateRoots(), group.stateRoots());
+    }
+
+    @Test
+    void aPositionOfALostHistoryIsRefusedAlsoWhenItsNumberIsUsedAgain() throws InterruptedException {
+        write("a");
+        ServiceHarness backup = group.restoredCopy();
+        write("lost", "same");
+        List<EventPage.Event<Change>> seen = page(follower()).events();
+        group = backup;
+        assertEquals(Reason.OTHER_HISTORY, lost(after(seen.get(2).position())).reason());
+        write("other", "same");
+        assertEquals(Reason.OTHER_HISTORY, lost(after(seen.get(2).position())).reason());
+        assertEquals(List.of("other", "same"), texts(page(after(seen.get(0).position()))));
+        write("b", "c", "d");
+        assertEquals(Reason.OTHER_HISTORY, lost(after(seen.get(2).position())).reason());
+    }
+
+    @Test
+    void aFollowerGetsOnlyTheTypesAndTheSubjectThatItNames() throws InterruptedException {
+        write("public");
+        client().call(new WriteAbout("bob", "for bob"));
+        client().call(new WriteAbout("carol", "for carol"));
+        EventPage<Change> open = page(follower());
+        assertEquals(List.of("public"), texts(open));
+        assertEquals(3, open.position().number());
+        assertEquals(List.of("for bob"), texts(page(EventFollower.of(client(), Diary.NAME, "bob", Written.class))));
+        assertEquals(List.of(), texts(page(EventFollower.of(client(), Diary.NAME, Erased.class))));
+    }
+
+    @Test
+    void aPositionRevealsNothingAboutAnEventWithASubject() throws InterruptedException {
+        ServiceHarness other = group.restoredCopy();
+        client().call(new WriteAbout("bob", "yes"));
+        EventPosition position = page(follower()).position();
+        group = other;
+        client().call(new WriteAbout("carol", "no"));
+        assertEquals(position, page(follower()).position());
+    }
+
+    @Test
+    void pagesFitIntoUnorderedReadsAndTheLargestEventTravelsAlone() throws InterruptedException {
+        group = ServiceHarness.with(Diary.retaining(1_000)).expectingFailures();
+        writeMany(300, "x".repeat(100));
+        write("y".repeat(Limits.RESULT_BYTES_MAX - 300), "z");
+        assertTrue(client().submit(new Write("y".repeat(Limits.RESULT_BYTES_MAX - 256)))
+                .join()
+                .is(CoreStatus.SERVICE_FAILED));
+
+        ByteString first = RecordCodec.of(ReadEvents.class)
+                .encode(new ReadEvents(ReadEvents.Start.OLDEST, ReadEvents.Position.START, List.of("Written")));
+        ByteString answer = client().read(
+                        NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(Diary.NAME), first).encode())
+                .orThrow()
+                .result();
+        assertTrue(answer.size() <= PendingReads.RESULT_BYTES_MAX, () -> answer.size() + " bytes");
+
+        EventFollower<Written> follower = EventFollower.of(client(), Diary.NAME, Written.class);
+        List<Integer> numbers = new ArrayList<>();
+        EventPage<Written> page;
+        do {
+            page = page(follower);
+            page.events().forEach(event -> numbers.add((int) event.value().number()));
+        } while (!page.isCaughtUp());
+        assertEquals(IntStream.rangeClosed(1, 302).boxed().toList(), numbers);
+    }
+
+    @Test
+    void aReadThatFindsNothingEndsAfterBoundedWorkAndStillAdvances() throws InterruptedException {
+        group = ServiceHarness.with(Diary.retaining(5_000));
+        writeMany(2_500, "x");
+        EventFollower<Erased> follower = EventFollower.of(client(), Diary.NAME, Erased.class);
+        assertFalse(page(follower).isCaughtUp());
+        assertEquals(2_500, page(follower).position().number());
+    }
+
+    @Test
+    void aWrongServiceOrTypeIsRefused() {
+        assertTrue(assertThrows(RefusedException.class, () -> page(EventFollower.of(client(), "dairy", Change.class)))
+                .is(CoreStatus.UNKNOWN_REQUEST));
+        assertTrue(assertThrows(RefusedException.class, () -> page(EventFollower.of(client(), Diary.NAME, Write.class)))
+                .is(CoreStatus.MALFORMED_COMMAND));
+        assertThrows(IllegalArgumentException.class, () -> EventFollower.of(client(), Diary.NAME, Runnable.class));
+        assertThrows(IllegalArgumentException.class, () -> EventPosition.parse("17"));
+    }
+
+    @Test
+    void anUpgradeBeginsTheRetentionAndLeavesTheOldVersionAsItWas() throws InterruptedException {
+        Mount next = Diary.mount(service -> service.since(2).retainEvents(3, 1 << 20));
+        ServiceHarness older = ServiceHarness.with(PLAIN);
+        older.switchTo(PLAIN.tag(), 1);
+        group = older.restoredCopy(next);
+        older.client("alice").call(new Write("before"));
+        write("before");
+        assertEquals(older.stateRoots(), group.stateRoots());
+        assertTrue(assertThrows(RefusedException.class, () -> page(follower())).is(CoreStatus.UNKNOWN_REQUEST));
+
+        group.switchTo(next.tag(), 2);
+        write("after");
+        assertEquals(List.of("after"), texts(page(follower())));
+        assertEquals(
+                Services.schema(List.of(PLAIN), RecordCodec.NEWEST),
+                Services.schema(List.of(next), RecordCodec.NEWEST));
+    }
+
+    @Test
+    void aReplicaWithAnotherRetentionForTheSameVersionDoesNotStart() {
+        group.switchTo(PLAIN.tag(), 1);
+        String message = assertThrows(RuntimeException.class, () -> group.restoredCopy(Diary.retaining(4)))
+                .toString();
+        assertTrue(message.contains("adds retainEvents(4, 67108864) (declare it after service.since(2))"), message);
+    }
+
+    @Test
+    void aLowerRetentionIsReachedOverSeveralCommands() throws InterruptedException {
+        group = ServiceHarness.with(Diary.mount(service -> {
+            service.retainEvents(100, 1 << 20);
+            service.since(2).retainEvents(2, 1 << 20);
+        }));
+        group.switchTo(PLAIN.tag(), 1);
+        writeMany(10, "x");
+        group.switchTo(PLAIN.tag(), 2);
+        write("x");
+        assertEquals(9, retained());
+        writeMany(10, "x");
+        assertEquals(2, retained());
+    }
+
+    /** Replicas of different releases must agree on both. */
+    @Test
+    void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
+        write("a", "b", "c", "d");
+        assertEquals(
+                "4-358c65e8d107e646 a8746bf1",
+                page(fromOldest()).position() + " "
+                        + group.stateRoots()
+                                .getOrDefault(Diary.NAME, Digest.ZERO)
+                                .abbreviated());
+    }
+}
