@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Standard output is three sentences and the table, or one JSON object. docs/explanation/performance.md "
+            "Standard output is three sentences and the table, or one JSON object. docs/reference/benchmarks.md "
                     + "explains each row.",
             "",
             "Exit status: 0 if all was measured, 2 for wrong usage, 3 if a group fails."

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "docs/explanation/failover.md explains each figure.",
+            "docs/reference/benchmarks.md explains each figure.",
             "",
             "Exit status: 0 if all was measured, 1 if anything was lost or done twice,",
             "2 for wrong usage, 3 if an operation fails or a replica does not come back."

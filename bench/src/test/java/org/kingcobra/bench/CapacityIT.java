@@ -12,7 +12,7 @@ import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.TextTable;
 
 /**
- * Long runs on a large ledger (docs/explanation/performance.md). They print their figures and assert no time. By default they are short;
+ * Long runs on a large ledger (docs/reference/benchmarks.md). They print their figures and assert no time. By default they are short;
  * the system properties {@code coins} and {@code transfers} set their size.
  */
 @Tag("nightly")

@@ -13,7 +13,7 @@ import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Window;
 
-/** The report as one JSON object. docs/explanation/performance.md lists its fields. */
+/** The report as one JSON object. docs/reference/benchmarks.md lists its fields. */
 public final class JsonReport {
     public static final String SCHEMA = "kingcobra.bench";
     public static final int VERSION = 1;

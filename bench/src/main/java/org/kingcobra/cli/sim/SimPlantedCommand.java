@@ -24,9 +24,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "A line for each bug: FOUND or MISSED, its name, schedules and seconds until it was found, faults after shrinking.",
+            "A line for each bug: whether it was found, its name, the schedules and seconds, and the faults after shrinking.",
             "",
-            "Exit status: 0 if every bug was found, 1 if one was missed, 2 for wrong usage or without a Java compiler."
+            "Exit status: 0 if every bug was found, 1 if one was not, 2 for wrong usage or without a Java compiler."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class SimPlantedCommand implements Callable<Integer> {

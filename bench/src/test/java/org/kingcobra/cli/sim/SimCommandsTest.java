@@ -186,7 +186,7 @@ class SimCommandsTest {
 
     @Test
     void theDocumentationNamesAllThatAReplayStringMayHold() throws IOException {
-        String text = Files.readString(Path.of("..", "docs/reference/cli.md"));
+        String text = Files.readString(Path.of("..", "docs/reference/invariants-and-faults.md"));
         Stream.of(
                         Behaviour.values(),
                         ClientFaultKind.values(),

@@ -148,7 +148,7 @@ class RunningGroupIT {
     private static void assertNamesAreReal(String scraped) throws IOException {
         assertEquals(
                 found("# TYPE (kingcobra_\\w+?)(_max)? ", scraped),
-                found("`(kingcobra_\\w+)`", Files.readString(DOCS.resolve("how-to/monitor.md"))));
+                found("`(kingcobra_\\w+)`", Files.readString(DOCS.resolve("reference/metrics.md"))));
         List<String> queries =
                 new ArrayList<>(found("expr: (.*)", Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
         queries.addAll(new ObjectMapper()

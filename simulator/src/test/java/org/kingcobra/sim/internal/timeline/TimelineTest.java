@@ -117,7 +117,8 @@ class TimelineTest {
 
     @Test
     void eachInvariantIsDocumented() throws IOException {
-        String documented = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/reference/cli.md"));
+        String documented = Files.readString(
+                Path.of("").toAbsolutePath().resolveSibling("docs/reference/invariants-and-faults.md"));
         for (int i = 0; i <= Violation.LAST_INVARIANT; i++) {
             Violation sample = new Violation("I" + i, 0, 0, 0, "");
             String line = "| " + sample.label().replace(" ", " `") + "` | " + sample.statement() + " |";
