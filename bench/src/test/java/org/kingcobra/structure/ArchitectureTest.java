@@ -74,36 +74,40 @@ class ArchitectureTest {
     private static final String REAL_FILES =
             "FileStorage FileDescriptors ReplicaFolder ArchiveFolder ReadOnlyStorage SetAsideFolder";
 
-    /** The packages that each package of bft-core may use beside {@code model}, by the last part of their names. */
+    /** The packages that each package of bft-core may use beside {@code model} and {@code util}, by the last part of their names. */
     private static final String CORE_LAYERS = """
+            util:
+            text:
+            wire:
             model:
             crypto:
             state: wire
             membership: crypto state wire
-            admin: bft crypto membership state
             schema: state
             bft: crypto membership schema state
-            service: bft schema state
-            testing: bft crypto engine execution membership order schema service state verify wire
+            admin: bft crypto membership state
+            typed: bft schema state
+            service: bft schema state typed
             time: bft schema service state
             idempotency: bft schema service state
             events: bft schema typed
             metrics: bft
-            verify: backup bft crypto execution log membership order schema wire
-            text:
-            wire:
-            engine: bft
-            pool:
-            order: crypto membership pool wire
-            execution: bft crypto engine membership order pool schema state wire
-            client: bft crypto execution membership order wire
-            transfer: membership order state wire
-            log: bft order state wire
-            replica: bft crypto engine execution log membership order pool state transfer wire
-            backup: bft crypto engine execution log membership order pool state transfer wire
-            bftsmart: bft engine
+            message: crypto membership wire
+            pool: message
+            order: crypto membership message pool
+            transfer: membership message order state wire
+            log: bft message order state wire
+            execution: bft crypto membership message order pool schema state typed wire
+            client: bft crypto execution membership message wire
+            testing: bft crypto execution membership message schema service state verify wire
+            replica: bft crypto execution log membership message order pool state transfer wire
+            backup: bft crypto execution log membership message state transfer wire
+            verify: backup bft crypto execution log membership message schema wire
             net: bft crypto wire
-            runtime: backup bft client crypto engine execution log membership net order pool replica state transfer verify wire
+            runtime: backup bft client crypto execution log membership message net order pool replica state transfer verify wire
+            embedded: bft client crypto execution membership net replica runtime state
+            remote: backup bft client crypto embedded execution log membership message net order replica runtime state wire
+            bftsmart: bft client crypto embedded execution membership runtime
             """;
 
     private final JavaClasses all = new ClassFileImporter()
@@ -241,7 +245,7 @@ class ArchitectureTest {
         Set<String> forbidden = new TreeSet<>();
         for (JavaClass type : all.that(in("bft.."))) {
             String from = lastPart(type);
-            String allowed = layers.containsKey(from) ? "model " + from + layers.get(from) : "";
+            String allowed = layers.containsKey(from) ? "model util " + from + layers.get(from) : "";
             type.getDirectDependenciesFromSelf().stream()
                     .map(dependency -> dependency.getTargetClass().getBaseComponentType())
                     .filter(in("bft.."))

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.client.Notice;
-import org.kingcobra.bft.internal.embedded.GroupLauncher;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -12,7 +11,7 @@ import org.kingcobra.bft.model.FormatVersion;
 
 /**
  * Carries a replica's messages. A test wraps an embedded group's links to lose, delay or change messages
- * ({@link GroupLauncher}). The methods run on the threads of replicas and clients, and must not block.
+ * ({@code GroupLauncher}). The methods run on the threads of replicas and clients, and must not block.
  */
 public interface Links {
     /** The protocol to which a message between replicas belongs. */

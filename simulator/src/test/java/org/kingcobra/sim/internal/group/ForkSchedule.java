@@ -31,7 +31,6 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.scenario.ClientLoad.ClientPace;
 
 /**
  * A run with f+1 to 2f faulty replicas, drawn from a seed. Each faulty key runs two unchanged replicas, one on each

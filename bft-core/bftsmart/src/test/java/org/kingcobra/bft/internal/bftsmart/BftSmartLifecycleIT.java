@@ -101,7 +101,7 @@ class BftSmartLifecycleIT {
         System.setErr(ownErr);
         try {
             List<Printer> printers = List.of(new Printer(), new Printer(), new Printer(), new Printer());
-            OrderingEngine engine = new BftSmartProvider().start(printers, TestGroup.SETTINGS);
+            BftSmartEngine engine = BftSmartProvider.startEngine(printers, TestGroup.SETTINGS);
             System.out.println("main says hello");
             for (int replica = 0; replica < 4; replica++) {
                 engine.submit(replica, Recorder.envelope("x"));
