@@ -38,7 +38,7 @@
         <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
         <!-- libraries; docs/decisions says why each is here -->
-        <!-- the oldest that people's platforms bring: what is generated and compiled for it runs on 4.x, and not the other way round -->
+        <!-- This is the oldest version that common platforms bring. Code that is generated for it runs on 4.x, but not the reverse. -->
         <protobuf.version>3.25.9</protobuf.version>
         <guava.version>33.8.0-jre</guava.version>
         <netty.version>4.2.16.Final</netty.version>
@@ -745,7 +745,7 @@
                 <errorprone.argument>${errorprone.enabled}</errorprone.argument>
             </properties>
             <build>
-                <!-- else it would take the classes of a plain build for checked -->
+                <!-- Otherwise the compiler would skip the classes of a plain build, and leave them unchecked. -->
                 <directory>${project.basedir}/target/full</directory>
             </build>
         </profile>
@@ -762,7 +762,7 @@
                 <errorprone.argument>${errorprone.enabled}</errorprone.argument>
             </properties>
             <build>
-                <!-- else it would take the classes of a plain build for checked -->
+                <!-- Otherwise the compiler would skip the classes of a plain build, and leave them unchecked. -->
                 <directory>${project.basedir}/target/full</directory>
             </build>
         </profile>
@@ -773,7 +773,7 @@
                 <spotless.check.skip>true</spotless.check.skip>
             </properties>
             <build>
-                <!-- else a later build would take the classes for checked -->
+                <!-- Otherwise a later build would skip these classes, and leave them unchecked. -->
                 <directory>${project.basedir}/target/quick</directory>
                 <plugins>
                     <plugin>
@@ -794,7 +794,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- builds and starts applications beside what people use: CONTRIBUTING.md -->
+            <!-- builds and starts applications on common platforms: CONTRIBUTING.md -->
             <id>platforms</id>
             <modules>
                 <module>bench/platforms</module>

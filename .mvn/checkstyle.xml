@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
         "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- What a formatter and a compiler cannot hold: size, nesting, swallowed exceptions. No Javadoc modules. -->
+<!-- These checks cover size, nesting and swallowed exceptions, which neither the formatter nor the compiler checks. -->
 <module name="Checker">
     <module name="SuppressWarningsFilter"/>
     <module name="TreeWalker">

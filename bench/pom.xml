@@ -14,7 +14,7 @@
 
     <properties>
         <module.name>org.kingcobra.bench</module.name>
-        <!-- no other module is built beside this one -->
+        <!-- The build runs no other module in parallel with this one. -->
         <forkCount>2</forkCount>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
@@ -67,7 +67,7 @@
             <groupId>org.openjdk.jmh</groupId>
             <artifactId>jmh-core</artifactId>
         </dependency>
-        <!-- the second engine; its artifact is also the peer of the benchmark -->
+        <!-- The second engine. The benchmark also compares with its artifact. -->
         <dependency>
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-bftsmart</artifactId>
@@ -84,7 +84,7 @@
             <resource>
                 <directory>src/main/resources</directory>
             </resource>
-            <!-- sources of the classes in which bugs are planted: patched copies are compiled at run time -->
+            <!-- The launcher patches and compiles these sources at run time, to plant bugs. -->
             <resource>
                 <directory>../bft-core/src/main/java</directory>
                 <targetPath>planted/sources</targetPath>
@@ -135,7 +135,7 @@
 
     <profiles>
         <profile>
-            <!-- of the tests of all modules, as these reach the protocol: CONTRIBUTING.md -->
+            <!-- The report covers the tests of all modules that reach the protocol: CONTRIBUTING.md -->
             <id>coverage</id>
             <build>
                 <plugins>

@@ -10,11 +10,11 @@
     </parent>
     <artifactId>bft-core</artifactId>
     <name>KingCobra :: bft-core</name>
-    <description>Ordering, identities, the replica host and the client.</description>
+    <description>The ordering protocol, the replica, typed services, identities and the client.</description>
 
     <properties>
         <module.name>org.kingcobra.bft</module.name>
-        <!-- no other module is built beside this one -->
+        <!-- The build runs no other module in parallel with this one. -->
         <forkCount>2</forkCount>
     </properties>
 
@@ -43,7 +43,7 @@
             <groupId>org.snakeyaml</groupId>
             <artifactId>snakeyaml-engine</artifactId>
         </dependency>
-        <!-- groups on several machines: a project that wants them names it -->
+        <!-- Only groups on several machines need Netty, so such a project declares it itself. -->
         <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-handler</artifactId>

@@ -14,7 +14,7 @@
 
     <properties>
         <module.name>org.kingcobra.sim</module.name>
-        <!-- the modules that are built beside this one finish long before it -->
+        <!-- The modules that build in parallel with this one finish much earlier. -->
         <forkCount>2</forkCount>
     </properties>
 
@@ -23,7 +23,7 @@
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-core</artifactId>
         </dependency>
-        <!-- for tests of those who embed the library: they bring their own -->
+        <!-- Users declare these test libraries themselves. -->
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter-api</artifactId>
@@ -124,7 +124,7 @@
                             </targetClasses>
                             <targetTests>${mutation.tests}</targetTests>
                             <excludedTestClasses>
-                                <!-- reads the specification, reaches no code that is changed -->
+                                <!-- This test reads the specification, and runs no mutated code. -->
                                 <param>org.kingcobra.bft.internal.order.SpecificationTest</param>
                             </excludedTestClasses>
                             <additionalClasspathElements>

@@ -12,10 +12,10 @@
     <artifactId>platforms</artifactId>
     <packaging>pom</packaging>
     <name>KingCobra :: platforms</name>
-    <description>Small applications that embed the library beside what people use: CONTRIBUTING.md.</description>
+    <description>Small applications that embed the library beside common platforms: CONTRIBUTING.md.</description>
 
     <properties>
-        <!-- the oldest that README promises: the applications are built with it, whatever builds this -->
+        <!-- The applications are always built with this version, the oldest that README promises. -->
         <oldest.maven.version>3.8.7</oldest.maven.version>
         <!-- Maven Central has no Gradle, so it must be installed -->
         <gradle.executable>gradle</gradle.executable>
@@ -73,7 +73,7 @@
                     <pomIncludes>
                         <pomInclude>*/pom.xml</pomInclude>
                     </pomIncludes>
-                    <!-- the others use its guestbook -->
+                    <!-- The other applications use this one's guestbook. -->
                     <setupIncludes>
                         <setupInclude>newcomer/pom.xml</setupInclude>
                     </setupIncludes>

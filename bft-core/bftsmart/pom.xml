@@ -27,7 +27,7 @@
             <artifactId>bft-smart</artifactId>
         </dependency>
         <dependency>
-            <!-- of Netty 4.1 and 4.2 alike, so that a platform of either can choose the version -->
+            <!-- Netty 4.1 and 4.2 both have this artifact, so the application's platform can choose the version. -->
             <groupId>io.netty</groupId>
             <artifactId>netty-codec</artifactId>
         </dependency>

@@ -15,7 +15,7 @@
 
     <properties>
         <module.name>org.kingcobra.cli</module.name>
-        <!-- no other module is built beside this one -->
+        <!-- The build runs no other module in parallel with this one. -->
         <forkCount>2</forkCount>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>

@@ -15,7 +15,7 @@
 
     <properties>
         <module.name>org.kingcobra.tools</module.name>
-        <!-- no other module is built beside this one -->
+        <!-- The build runs no other module in parallel with this one. -->
         <forkCount>2</forkCount>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
@@ -70,7 +70,7 @@
         <profile>
             <id>spark</id>
             <dependencies>
-                <!-- so that the job is built first; Spark stays off this module's class path -->
+                <!-- This makes Maven build the job first. Spark stays off this module's class path. -->
                 <dependency>
                     <groupId>org.kingcobra</groupId>
                     <artifactId>flow-spark</artifactId>

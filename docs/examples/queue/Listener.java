@@ -2,7 +2,7 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Receives so many replies of the group, and prints how long that took. Arguments: broker URL, count. */
+/** Receives a given number of replies of the group, and prints how long that took. Arguments: broker URL, count. */
 public class Listener {
     public static void main(String[] arguments) {
         int count = Integer.parseInt(arguments[1]);

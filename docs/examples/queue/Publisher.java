@@ -5,7 +5,7 @@ import jakarta.jms.Queue;
 import java.util.UUID;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Sends a command to the gateway's queue, so many times. Arguments: broker URL, count, command. */
+/** Sends a command to the gateway's queue, a given number of times. Arguments: broker URL, count, command. */
 public class Publisher {
     public static void main(String[] arguments) {
         int count = Integer.parseInt(arguments[1]);

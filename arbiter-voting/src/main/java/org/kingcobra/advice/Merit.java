@@ -50,6 +50,11 @@ public final class Merit<M> {
      * @param timeMillis since 1970
      */
     public record Citation<M>(M from, M to, int rating, long timeMillis) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the rating is from -10 to 10
+         */
         public Citation {
             checkArgument(
                     rating >= -RATING_MAX && rating <= RATING_MAX, "expected a rating from -10 to 10, got %s", rating);

@@ -95,6 +95,11 @@ public final class CourtCommands {
     public record Cite(ClientId key, int rating) implements Command<Done> {
         public static final int RATING_MAX = 10;
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the rating is from -10 to 10
+         */
         public Cite {
             checkArgument(Math.abs((long) rating) <= RATING_MAX, "expected a rating of -10 to 10, got %s", rating);
         }

@@ -35,6 +35,12 @@ public record CourtRules(
 
     private static final long AMOUNT_MAX = 1L << 40;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if there are more than {@link CourtLimits#ARBITERS} arbiters, an amount is not
+     *     from 0 to 2^40, or the response time is not from a millisecond to a day
+     */
     public CourtRules {
         arbiters = List.copyOf(arbiters);
         checkArgument(
@@ -55,18 +61,22 @@ public record CourtRules(
         return new CourtRules(authority, arbiters, 100, 1, Duration.ofHours(1), PanelAssumptions.USUAL);
     }
 
+    /** The same rules with another bond, from 0 to 2^40 in the ledger's unit of value. */
     public CourtRules withBond(long amount) {
         return new CourtRules(authority, arbiters, amount, feePerSeat, responseTime, assumptions);
     }
 
+    /** The same rules with another fee for each seat, from 0 to 2^40 in the ledger's unit of value. */
     public CourtRules withFeePerSeat(long amount) {
         return new CourtRules(authority, arbiters, bond, amount, responseTime, assumptions);
     }
 
+    /** The same rules with another time for each step of a case, from a millisecond to a day. */
     public CourtRules withResponseTime(Duration time) {
         return new CourtRules(authority, arbiters, bond, feePerSeat, time, assumptions);
     }
 
+    /** The same rules with another model of a panel's error. */
     public CourtRules withAssumptions(PanelAssumptions others) {
         return new CourtRules(authority, arbiters, bond, feePerSeat, responseTime, others);
     }

@@ -36,6 +36,12 @@ public record Offence(String name, Cusum test, Duration suspension) {
     private static final Cusum USUAL_TEST = Cusum.of(Rational.of(1, 50), CHEATING, THRESHOLD_BITS);
     private static final Duration SUSPENSION_MAX = Duration.ofDays(366);
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the name is blank or too long, or the suspension is not from a millisecond to
+     *     a year
+     */
     public Offence {
         CourtLimits.checkName("the name of an offence", name);
         checkArgument(
@@ -95,6 +101,11 @@ public record Offence(String name, Cusum test, Duration suspension) {
 
     /** The loss that a proven offence has caused its victim, in the ledger's unit of value. */
     public record Damage(ClientId victim, long amount) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the amount is negative
+         */
         public Damage {
             checkArgument(amount >= 0, "expected a damage of at least 0, got %s", amount);
         }

@@ -62,6 +62,7 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
                 .digest();
     }
 
+    /** The number of arbiters on this panel. */
     public int seats() {
         return ballots.size();
     }

@@ -23,6 +23,11 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     /** The search for the size of an appeal ends here, which bounds its time. */
     private static final int APPEAL_SEATS_MAX = 151;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless both shares are from 0 to 499
+     */
     public PanelAssumptions {
         checkArgument(
                 corruptPermille >= 0
@@ -37,6 +42,8 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     /**
      * The exact chance that a majority of the seats votes wrongly. The corrupt seats are hypergeometric, and the wrong
      * honest votes are binomial.
+     *
+     * @throws IllegalArgumentException unless the seats are from 0 to the size of the roll
      */
     public Rational error(int rollSize, int seats) {
         checkArgument(seats >= 0 && seats <= rollSize, "expected 0 to %s seats, got %s", rollSize, seats);

@@ -39,6 +39,7 @@ public final class MarketClient {
     private final Client client;
     private final Wallet wallet;
 
+    /** Uses a client, and does not close it. */
     public MarketClient(Client client) {
         this.client = client;
         wallet = Wallet.of(client);
@@ -48,10 +49,12 @@ public final class MarketClient {
         return client.id();
     }
 
+    /** The same participant's access to topics. */
     public TopicClient topics() {
         return new TopicClient(client);
     }
 
+    /** The same participant's access to work queues. */
     public QueueClient queues() {
         return new QueueClient(client);
     }

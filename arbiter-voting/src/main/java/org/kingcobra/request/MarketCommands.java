@@ -73,6 +73,11 @@ public final class MarketCommands {
 
     /** Ends a request that its provider will not serve. The buyer gets the reason and the price. */
     public record DeclineRequest(RequestId request, String reason) implements Command<ServiceRequest> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the reason is longer than {@link MarketLimits#DECLINE_REASON_CHARACTERS}
+         */
         public DeclineRequest {
             checkArgument(
                     reason.length() <= MarketLimits.DECLINE_REASON_CHARACTERS,
@@ -229,6 +234,12 @@ public final class MarketCommands {
      * @param deliveries how often it was claimed; above 1, an earlier claim was not acknowledged
      */
     public record QueueItem(long number, ClientId publisher, int deliveries, ByteString body) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the number or the body is outside the {@link MarketLimits}, or the
+         *     deliveries are negative
+         */
         public QueueItem {
             MarketArguments.number("item", number);
             MarketArguments.body(body);
@@ -253,6 +264,12 @@ public final class MarketCommands {
             DECLINED
         }
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the number or a text is outside the {@link MarketLimits}, or an open
+         *     suggestion has a reason
+         */
         public Suggestion {
             MarketArguments.number("suggestion", number);
             MarketArguments.text("suggestion", text);

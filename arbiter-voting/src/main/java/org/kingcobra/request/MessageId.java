@@ -28,6 +28,11 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
 
     private static final long LOW_COUNTER_MASK = (1L << LOW_COUNTER_BITS) - 1;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless the boot epoch fits into 48 bits, and the counter is from 1 to 2^42 - 1
+     */
     public MessageId {
         checkArgument(
                 bootEpochMillis >= 0 && bootEpochMillis <= BOOT_EPOCH_MILLIS_MAX,

@@ -30,6 +30,12 @@ public record PurchaseOrder(
         ByteString body,
         Optional<Digest> schema)
         implements Command<ServiceRequest> {
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the price, the body, the number of coins or the time frame is outside the
+     *     {@link MarketLimits}
+     */
     public PurchaseOrder {
         MarketArguments.price(price);
         MarketArguments.body(body);

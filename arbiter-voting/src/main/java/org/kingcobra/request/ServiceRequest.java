@@ -12,6 +12,12 @@ import org.kingcobra.bft.model.Digest;
  * @param body the order while the request is open, and empty afterwards
  */
 public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, Settlement settlement) {
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the body is too large, or a reply has charged another price than the agreed
+     *     one
+     */
     public ServiceRequest {
         MarketArguments.body(body);
         // Request and reply must have equal value. Any difference would be corruption or inflation.
@@ -72,6 +78,11 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
             Digest content,
             long number,
             TypeTerms typeTerms) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the price is out of range, or the deadline is not after the publication
+         */
         public RequestTerms {
             MarketArguments.price(price);
             checkArgument(
@@ -91,6 +102,11 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
     public record Settlement(RequestState state, long priceCharged, long atMicros, ByteString reply) {
         static final Settlement OPEN = new Settlement(RequestState.OPEN, 0, 0, ByteString.EMPTY);
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the charge or the reply is out of range, or does not fit the state
+         */
         public Settlement {
             MarketArguments.price(priceCharged);
             MarketArguments.body(reply);

@@ -8,6 +8,11 @@ import static com.google.common.base.Preconditions.checkArgument;
  * @param number from 1
  */
 public record TypeId(int number) implements Comparable<TypeId> {
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the number is below 1
+     */
     public TypeId {
         checkArgument(number >= 1, "expected a type number of at least 1, got %s", number);
     }

@@ -17,6 +17,11 @@ public record TypeTerms(long disputeWindowMicros, int defectPermille, long price
 
     private static final int DEFECT_PERMILLE_MAX = 150;
 
+    /**
+     * Checks the terms.
+     *
+     * @throws IllegalArgumentException if the window, the share of defects, the price or the value is out of range
+     */
     public TypeTerms {
         MarketArguments.timeFrame(disputeWindowMicros);
         MarketArguments.count("defects in a thousand", defectPermille, DEFECT_PERMILLE_MAX);
@@ -39,10 +44,12 @@ public record TypeTerms(long disputeWindowMicros, int defectPermille, long price
         return new TypeTerms(disputeWindowMicros, permille, priceMax, value);
     }
 
+    /** The same terms with another highest price, in the ledger's unit of value. */
     public TypeTerms withPriceMax(long highest) {
         return new TypeTerms(disputeWindowMicros, defectPermille, highest, value);
     }
 
+    /** The same terms with another appraised value, in the ledger's unit of value; 0 for none. */
     public TypeTerms withValue(long worth) {
         return new TypeTerms(disputeWindowMicros, defectPermille, priceMax, worth);
     }

@@ -49,7 +49,7 @@ class RequestProperties {
         READMIT
     }
 
-    private record Deed(Kind kind, int buyer, int seller, int number) {}
+    private record Action(Kind kind, int buyer, int seller, int number) {}
 
     /** The history so far, as a client sees it. */
     private static final class History {
@@ -77,22 +77,22 @@ class RequestProperties {
             return copy;
         }
 
-        void happens(Deed deed) {
-            Identity buyer = BUYERS.get(deed.buyer);
-            Identity seller = SELLERS.get(deed.seller);
-            switch (deed.kind) {
-                case REQUEST -> request(buyer, seller, deed.number);
-                case REPLY -> pick(deed).ifPresent(id -> reply(id, seller, deed.number));
+        void happens(Action action) {
+            Identity buyer = BUYERS.get(action.buyer);
+            Identity seller = SELLERS.get(action.seller);
+            switch (action.kind) {
+                case REQUEST -> request(buyer, seller, action.number);
+                case REPLY -> pick(action).ifPresent(id -> reply(id, seller, action.number));
                 case ADVANCE -> {
-                    now += HOUR / 20 * deed.number;
+                    now += HOUR / 20 * action.number;
                     bench.harness.advanceTo(now);
                 }
                 case LEDGER_RELEASE ->
-                    pick(deed)
+                    pick(action)
                             .ifPresent(
                                     id -> bench.harness.execute(buyer, new Money.Release(RequestService.escrow(id))));
                 case LEDGER_REFUND ->
-                    pick(deed)
+                    pick(action)
                             .ifPresent(
                                     id -> bench.harness.execute(seller, new Money.Refund(RequestService.escrow(id))));
                 case REFUSE -> bench.suspend(seller);
@@ -120,8 +120,8 @@ class RequestProperties {
                     .join());
         }
 
-        private Optional<RequestId> pick(Deed deed) {
-            return requests.isEmpty() ? Optional.empty() : Optional.of(requests.get(deed.number % requests.size()));
+        private Optional<RequestId> pick(Action action) {
+            return requests.isEmpty() ? Optional.empty() : Optional.of(requests.get(action.number % requests.size()));
         }
 
         private void note(Answer<?> answer) {
@@ -166,10 +166,10 @@ class RequestProperties {
     }
 
     @Property(tries = 150, edgeCases = EdgeCasesMode.NONE)
-    void moneyAndGoodsMoveTogetherOrNotAtAll(@ForAll("deeds") List<Deed> deeds) {
+    void moneyAndGoodsMoveTogetherOrNotAtAll(@ForAll("deeds") List<Action> actions) {
         History history = new History();
-        for (Deed deed : deeds) {
-            history.happens(deed);
+        for (Action action : actions) {
+            history.happens(action);
             history.moneyFollowsGoods();
         }
         history.eachRequestEndedAtMostOnce();
@@ -180,11 +180,11 @@ class RequestProperties {
     }
 
     @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
-    void equalCommandsGiveEqualStatesAnswersAndExpiries(@ForAll("deeds") List<Deed> deeds) {
+    void equalCommandsGiveEqualStatesAnswersAndExpiries(@ForAll("deeds") List<Action> actions) {
         History one = new History();
         History two = new History();
-        deeds.forEach(one::happens);
-        deeds.forEach(two::happens);
+        actions.forEach(one::happens);
+        actions.forEach(two::happens);
         assertEquals(one.answers, two.answers);
         assertEquals(one.bench.harness.events(), two.bench.harness.events());
         assertEquals(one.bench.harness.chainHead(), two.bench.harness.chainHead());
@@ -193,7 +193,7 @@ class RequestProperties {
 
     @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
     void aRestoredReplicaContinuesLikeItsOriginal(
-            @ForAll("deeds") List<Deed> before, @ForAll("deeds") List<Deed> after) {
+            @ForAll("deeds") List<Action> before, @ForAll("deeds") List<Action> after) {
         History original = new History();
         before.forEach(original::happens);
         History copy = original.restored();
@@ -205,7 +205,7 @@ class RequestProperties {
     }
 
     @Provide
-    Arbitrary<List<Deed>> deeds() {
+    Arbitrary<List<Action>> actions() {
         Arbitrary<Kind> kinds = Arbitraries.frequency(
                 Tuple.of(6, Kind.REQUEST),
                 Tuple.of(6, Kind.REPLY),
@@ -219,7 +219,7 @@ class RequestProperties {
                         Arbitraries.integers().between(0, 1),
                         Arbitraries.integers().between(0, 1),
                         Arbitraries.integers().between(0, 19))
-                .as(Deed::new)
+                .as(Action::new)
                 .list()
                 .ofMinSize(10)
                 .ofMaxSize(40);

@@ -13,7 +13,7 @@ import org.kingcobra.bench.measure.Window;
 
 /** Measures fusions by one thread, in its own processor time, against the required rates of docs/reference/benchmarks.md. */
 final class FuseSection {
-    private static final int FUSIONS_BETWEEN_LOOKS = 256;
+    private static final int FUSIONS_BETWEEN_CHECKS = 256;
 
     private record Gate(int sensors, int tau, double perSecond) {}
 
@@ -44,8 +44,8 @@ final class FuseSection {
             long now = start;
             long fusions = 0;
             while (now - start < nanos) {
-                rounds.fuse(FUSIONS_BETWEEN_LOOKS);
-                fusions += FUSIONS_BETWEEN_LOOKS;
+                rounds.fuse(FUSIONS_BETWEEN_CHECKS);
+                fusions += FUSIONS_BETWEEN_CHECKS;
                 now = threads.getCurrentThreadCpuTime();
             }
             long allocated = threads.getThreadAllocatedBytes(thread) - bytes;

@@ -26,18 +26,18 @@ final class SensorActor extends ServiceUser {
     private static final int OWNER = 0;
     private static final int ONE_IN_ASKS = 8;
     /** The largest error of a false reading. Some false readings overlap the honest ones, and some do not. */
-    private static final int LIE_MAX = 2 * Measurand.WIDTH_MAX;
+    private static final int ERROR_MAX = 2 * Measurand.WIDTH_MAX;
 
     private final FusionConfig config;
-    private final boolean lies;
+    private final boolean isFaulty;
     private boolean isOpen;
     private boolean waits;
     private long round = 1;
 
-    SensorActor(int me, List<ClientId> all, Size size, RandomStream random, FusionConfig config, boolean lies) {
+    SensorActor(int me, List<ClientId> all, Size size, RandomStream random, FusionConfig config, boolean isFaulty) {
         super(me, all, size, random);
         this.config = config;
-        this.lies = lies;
+        this.isFaulty = isFaulty;
     }
 
     @Override
@@ -85,8 +85,8 @@ final class SensorActor extends ServiceUser {
         for (int rounds = 1 + random.below(2); rounds > 0; rounds--) {
             Interval read = Measurand.read(me, round);
             readings.add(new Reading(round, read.lo(), read.hi()));
-            if (lies) {
-                lie(readings);
+            if (isFaulty) {
+                falsify(readings);
             }
             round++;
         }
@@ -94,9 +94,9 @@ final class SensorActor extends ServiceUser {
     }
 
     /** Sends a false reading instead of the last one, or in addition to it. */
-    private void lie(List<Reading> readings) {
+    private void falsify(List<Reading> readings) {
         Reading honest = readings.get(readings.size() - 1);
-        long off = random.below(2 * LIE_MAX) - (long) LIE_MAX;
+        long off = random.below(2 * ERROR_MAX) - (long) ERROR_MAX;
         Reading moved = new Reading(round, honest.lo() + off, honest.hi() + off);
         switch (random.below(8)) {
             case 0 -> {} // sometimes a faulty sensor sends the true value

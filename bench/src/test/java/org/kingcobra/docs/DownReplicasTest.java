@@ -26,7 +26,7 @@ class DownReplicasTest {
     private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\| \\d+ \\| (\\d+) \\| (\\d+) \\|");
     private static final String SETTINGS = ":1:counter:4.8.16.1048576.1024.200000.100000.1000000:1.100.1.400000:";
     /** Every leader that is down has been left long before. */
-    private static final long GOES_ON_AFTER_MICROS = 30_000_000;
+    private static final long RESUMES_AFTER_MICROS = 30_000_000;
 
     private static final long HEAL_MICROS = 40_000_000;
 
@@ -58,7 +58,7 @@ class DownReplicasTest {
                 last.set(answered.atMicros());
             }
         });
-        return last.get() > GOES_ON_AFTER_MICROS;
+        return last.get() > RESUMES_AFTER_MICROS;
     }
 
     private static int most(int replicas, IntUnaryOperator replicaIds) {

@@ -59,7 +59,8 @@ class InventoryUpgradeIT {
     private static final int REPLICAS = 4;
     private static final int TEA = 1_000_000;
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
-    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT_MAX.toMillis());
+    private static final ClientOptions LONG_TIMEOUT =
+            ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT_MAX.toMillis());
 
     private final Path folder;
     private final Map<Integer, Process> processes = new TreeMap<>();
@@ -167,7 +168,7 @@ class InventoryUpgradeIT {
                         REPLICAS,
                         GroupOptions.DEFAULT
                                 .withFolder(folder.resolve("group"), Durability.DURABLE)
-                                .withClient(PATIENT),
+                                .withClient(LONG_TIMEOUT),
                         Services.mount(Inventory::new));
                 OldBuyer buyer = new OldBuyer(group.client(Identities.generate()));
                 Client client = group.client(Identities.generate())) {
@@ -221,7 +222,7 @@ class InventoryUpgradeIT {
         }
         Path second = release(2);
         GroupConfig config = GroupConfig.load(Path.of(groupFile()));
-        try (OldBuyer buyer = new OldBuyer(Clients.connect(config, config.identity("bob"), PATIENT))) {
+        try (OldBuyer buyer = new OldBuyer(Clients.connect(config, config.identity("bob"), LONG_TIMEOUT))) {
             String hold = call(0, "Reserve", "{\"sku\":\"tea\",\"amount\":2,\"time\":\"1d\"}");
             String cancel = "{\"hold\":" + hold.replaceAll("\\{\"id\":(\\d+),.*", "$1") + "}";
             for (int id = 0; id < REPLICAS; id++) {

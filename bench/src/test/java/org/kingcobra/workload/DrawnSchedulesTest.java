@@ -121,7 +121,7 @@ class DrawnSchedulesTest {
         }
         Collections.sort(faults);
         assertTrue(faults.get(schedules / 2) >= 10, "median faults " + faults.get(schedules / 2));
-        assertTrue(byzantine >= schedules * 3 / 10, "with f Byzantine seats: " + byzantine);
+        assertTrue(byzantine >= schedules * 3 / 10, "with f Byzantine replicas: " + byzantine);
         assertTrue(pipelined >= schedules / 2, "with W > 1: " + pipelined);
         assertAtLeast(reached, schedules, Mark.LEADER_CHANGED, 30);
         assertAtLeast(reached, schedules, Mark.LEADER_REPLACED, 30);

@@ -126,6 +126,6 @@ class SensorWorkloadTest {
         measure();
         assertTrue(
                 found(1).stream().anyMatch(violation -> violation.invariant().equals("I12")),
-                "what one sensor has read is narrower than what all have");
+                "one sensor's reading is narrower than the fused one");
     }
 }

@@ -21,7 +21,11 @@ public record Address(String host, int port) {
         checkArgument(port >= 1 && port <= 65_535, "expected a port from 1 to 65535, got %s", port);
     }
 
-    /** Reads {@code host:port} or {@code [ipv6]:port}. Throws {@link IllegalArgumentException} for other text. */
+    /**
+     * Reads {@code host:port} or {@code [ipv6]:port}.
+     *
+     * @throws IllegalArgumentException for other text
+     */
     public static Address parse(String text) {
         checkArgument(text.matches("([^:]+|\\[.+]):\\d{1,5}"), "expected HOST:PORT, got '%s'", text);
         HostAndPort parts = HostAndPort.fromString(text);

@@ -104,18 +104,26 @@ public final class Backups {
         }
     }
 
-    /** As {@link #take(GroupConfig, Identity, Path, Pace)}, at the default pace. */
+    /**
+     * As {@link #take(GroupConfig, Identity, Path, Pace)}, at the default pace.
+     *
+     * @throws IOException if the file exists or cannot be written, the replicas refuse the key, or no quorum answers in
+     *     time
+     * @throws InterruptedException if the thread is interrupted while it waits
+     */
     public static Backup take(GroupConfig config, Identity key, Path file) throws IOException, InterruptedException {
         return take(config, key, file, Pace.DEFAULT);
     }
 
     /**
-     * Writes the state of a running group on several machines into one file. A quorum has signed all of it, and it holds
-     * everything that was acknowledged before this call. The file holds no key, but all the services' data, unencrypted.
+     * Writes the state of a running group on several machines into one file. A quorum has signed all of it, and it
+     * holds everything that was acknowledged before this call. The file holds no key, but all the services' data,
+     * unencrypted.
      *
      * @param key one of the authority's keys, or the key of a replica
-     * @throws IOException if the file exists or cannot be written, the replicas refuse the key, or no quorum answers in time.
-     *     No file is left then
+     * @throws IOException if the file exists or cannot be written, the replicas refuse the key, or no quorum answers in
+     *     time. No file is left then
+     * @throws InterruptedException if the thread is interrupted while it waits
      */
     public static Backup take(GroupConfig config, Identity key, Path file, Pace pace)
             throws IOException, InterruptedException {
@@ -126,6 +134,8 @@ public final class Backups {
      * As {@link #take(GroupConfig, Identity, Path, Pace)}, for an embedded group in memory or in a folder.
      *
      * @throws IllegalArgumentException if the group runs on another engine than {@code smart}
+     * @throws IOException if the file exists or cannot be written, or no quorum answers in time
+     * @throws InterruptedException if the thread is interrupted while it waits
      */
     public static Backup take(ReplicaGroup group, Path file) throws IOException, InterruptedException {
         return Replicas.load(Provider.class).take(group, file, Pace.DEFAULT);
@@ -159,16 +169,34 @@ public final class Backups {
 
     /** The library's implementation of this class. It is looked up as a service, so the API imports no internals. */
     public interface Provider {
-        /** Implements {@link Backups#take(GroupConfig, Identity, Path, Pace)}. */
+        /**
+         * Implements {@link Backups#take(GroupConfig, Identity, Path, Pace)}.
+         *
+         * @throws IOException as that method does
+         * @throws InterruptedException as that method does
+         */
         Backup take(GroupConfig config, Identity key, Path file, Pace pace) throws IOException, InterruptedException;
 
-        /** Implements {@link Backups#take(ReplicaGroup, Path)}. */
+        /**
+         * Implements {@link Backups#take(ReplicaGroup, Path)}.
+         *
+         * @throws IOException as that method does
+         * @throws InterruptedException as that method does
+         */
         Backup take(ReplicaGroup group, Path file, Pace pace) throws IOException, InterruptedException;
 
-        /** Implements {@link Backups#recover(Path, int, GroupOptions, Mount...)}. */
+        /**
+         * Implements {@link Backups#recover(Path, int, GroupOptions, Mount...)}.
+         *
+         * @throws IOException as that method does
+         */
         Recovery recover(Path from, int n, GroupOptions options, List<Mount> mounts) throws IOException;
 
-        /** Implements {@link Backups#recover(Path, OldGroup, NewGroup, Mount...)}. */
+        /**
+         * Implements {@link Backups#recover(Path, OldGroup, NewGroup, Mount...)}.
+         *
+         * @throws IOException as that method does
+         */
         Recovery recover(Path from, OldGroup old, NewGroup successor, List<Mount> mounts) throws IOException;
     }
 }

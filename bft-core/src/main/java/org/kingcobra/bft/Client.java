@@ -78,12 +78,20 @@ public interface Client extends AutoCloseable {
         return new Receipt<>(NamedRequest.answer(request, raw.reply()), raw.reply(), raw.sequence(), raw.file());
     }
 
-    /** As {@link #receipt(Request)}, for a command as {@link #execute(int, ByteString)} takes it. */
+    /**
+     * As {@link #receipt(Request)}, for a command as {@link #execute(int, ByteString)} takes it.
+     *
+     * @throws UnsupportedOperationException if this implementation gathers no receipts. The library's own clients do
+     */
     default Receipt<ByteString> receipt(int service, ByteString payload) {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " gathers no receipts");
     }
 
-    /** As {@link #receipt(Request)}, for a query as {@link #read(int, ByteString)} takes it. */
+    /**
+     * As {@link #receipt(Request)}, for a query as {@link #read(int, ByteString)} takes it.
+     *
+     * @throws UnsupportedOperationException if this implementation gathers no receipts. The library's own clients do
+     */
     default Receipt<ByteString> readReceipt(int service, ByteString query) {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " gathers no receipts");
     }
@@ -96,7 +104,11 @@ public interface Client extends AutoCloseable {
         return on(type, "", listener);
     }
 
-    /** As {@link #on(Class, Consumer)}, for the events that are published about one subject. */
+    /**
+     * As {@link #on(Class, Consumer)}, for the events that are published about one subject.
+     *
+     * @throws IllegalArgumentException if the type is an interface, or cannot be encoded
+     */
     default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
         checkArgument(!type.isInterface(), "expected the class of an event, got the interface %s", type.getName());
         RecordCodec<E> codec = RecordCodec.of(type);
@@ -110,7 +122,7 @@ public interface Client extends AutoCloseable {
      * the client's timeout.
      *
      * <p>The future completes on f+1 equal replies, or exceptionally with a {@link ClientException}, whose class says
-     * whether the operation may have taken effect. It completes on a thread of the group's, on which callbacks may
+     * whether the operation may have taken effect. It completes on one of the group's threads, on which callbacks may
      * block.
      *
      * @param service the mount tag

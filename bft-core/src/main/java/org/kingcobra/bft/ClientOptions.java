@@ -5,19 +5,20 @@ import static com.google.common.base.Preconditions.checkArgument;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * How a client gathers operations into signed envelopes and how long it waits.
+ * The settings for batching a client's operations into signed envelopes, and its timeouts.
  *
- * @param envelopesInFlight further operations wait, and gather, while so many envelopes are unanswered. While a
- *     client sends full envelopes, they also gather after one partial envelope
- * @param envelopeOperations an envelope with so many operations is full
- * @param envelopeBytes an envelope with so many bytes of payload is full
- * @param lingerMicros how long a first operation waits for others before its envelope leaves; 0 to leave at once
- * @param retryMillis how long until an unanswered envelope is sent again; doubles with each time
- * @param timeoutMillis how long until an unanswered operation's outcome is reported as indeterminate, and how long one that finds no
- *     room waits before it is refused
- * @param verifiesEveryAnswer whether each answer counts only after its signature is checked. Otherwise f+1 equal answers are
- *     believed by their authenticated links, and a drawn share is checked. Both are safe with f faulty replicas. With this option,
- *     even more of them cannot give a false answer without signing it. It costs up to f+1 signature checks an envelope
+ * @param envelopesInFlight further operations wait and are batched while this many envelopes are unanswered. While a
+ *     client sends full envelopes, they also wait after one partial envelope
+ * @param envelopeOperations an envelope with this many operations is full
+ * @param envelopeBytes an envelope with this many bytes of payload is full
+ * @param lingerMicros the time that a first operation waits for others before its envelope is sent; 0 sends at once
+ * @param retryMillis the time until an unanswered envelope is resent; it doubles with each retry
+ * @param timeoutMillis the time until an unanswered operation's outcome is reported as indeterminate. It also bounds an
+ *     operation's wait for memory
+ * @param verifiesEveryAnswer whether each answer counts only after its signature is checked. Otherwise the client
+ *     accepts f+1 equal answers on authenticated links, and checks a random share. Both are safe with f faulty
+ *     replicas. With this option, even more of them cannot give a false answer without signing it. It costs up to f+1
+ *     signature checks an envelope
  */
 public record ClientOptions(
         int envelopesInFlight,
@@ -29,6 +30,12 @@ public record ClientOptions(
         boolean verifiesEveryAnswer) {
     public static final ClientOptions DEFAULT = new ClientOptions(8, 1_024, 256 << 10, 0, 1_000, 15_000);
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the linger is negative, another number is below 1, or an envelope would have
+     *     more than 8,192 operations or 2 MiB
+     */
     public ClientOptions {
         checkArgument(envelopesInFlight >= 1, "expected at least 1 envelope in flight, got %s", envelopesInFlight);
         checkArgument(
@@ -46,7 +53,7 @@ public record ClientOptions(
         checkArgument(timeoutMillis >= 1, "expected a timeout of at least 1 ms, got %s", timeoutMillis);
     }
 
-    /** Options of a client that believes equal answers by their links. */
+    /** Options of a client that accepts f+1 equal answers on authenticated links. */
     public ClientOptions(
             int envelopesInFlight,
             int envelopeOperations,
@@ -57,16 +64,27 @@ public record ClientOptions(
         this(envelopesInFlight, envelopeOperations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, false);
     }
 
+    /** A copy that checks the signature of every answer: see {@link #verifiesEveryAnswer}. */
     public ClientOptions withEveryAnswerVerified() {
         return new ClientOptions(
                 envelopesInFlight, envelopeOperations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, true);
     }
 
+    /**
+     * A copy with these values of {@link #envelopesInFlight} and {@link #envelopeOperations}.
+     *
+     * @throws IllegalArgumentException if one is below 1, or there are more than 8,192 operations
+     */
     public ClientOptions withEnvelopes(int inFlight, int operations) {
         return new ClientOptions(
                 inFlight, operations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, verifiesEveryAnswer);
     }
 
+    /**
+     * A copy in which a first operation waits this long for others; 0 sends it at once.
+     *
+     * @throws IllegalArgumentException if the time is negative
+     */
     public ClientOptions withLingerMicros(int micros) {
         return new ClientOptions(
                 envelopesInFlight,
@@ -78,6 +96,11 @@ public record ClientOptions(
                 verifiesEveryAnswer);
     }
 
+    /**
+     * A copy with these values of {@link #retryMillis} and {@link #timeoutMillis}.
+     *
+     * @throws IllegalArgumentException if one is below 1 ms
+     */
     public ClientOptions withTimeouts(int newRetryMillis, int newTimeoutMillis) {
         return new ClientOptions(
                 envelopesInFlight,

@@ -7,7 +7,7 @@ import java.util.List;
  * The guarantees of an ordering engine. A contract test demonstrates each promise that an engine does not make.
  *
  * @param engine the engine's name, such as {@code smart}
- * @param crashes how many replicas may stop for good after all have connected once
+ * @param crashes how many replicas may stop permanently after all have connected once
  * @param promises the guarantees beyond a correct order among correct replicas
  * @param durability the crashes that this group's state survives
  */
@@ -20,7 +20,7 @@ public record EngineGuarantees(String engine, int crashes, List<Promise> promise
         /** A command that its client did not sign is executed nowhere. */
         FORGED_COMMANDS_NEVER_EXECUTE("a command that its client did not sign is executed nowhere"),
         /** The group keeps ordering although f replicas are Byzantine. */
-        LIVENESS_UNDER_BYZANTINE_REPLICAS("the group goes on although f replicas are Byzantine"),
+        LIVENESS_UNDER_BYZANTINE_REPLICAS("the group continues although f replicas are Byzantine"),
         /** n-f replicas can start and order before the others have started. */
         STARTS_WITH_A_QUORUM("n-f replicas can start alone"),
         /** A replica that crashed can come back and catch up. */

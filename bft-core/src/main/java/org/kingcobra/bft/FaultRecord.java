@@ -17,7 +17,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  * @param replacementsLeft how many more convicted voters a standby may replace before the authority must resume that
  */
 public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, int replacementsLeft) {
-    /** Beyond this number the group drops the oldest conviction that has no effect any more. */
+    /** Beyond this number the group drops the oldest conviction that no longer has an effect. */
     public static final int CONVICTIONS_MAX = 256;
 
     /** The role of a replica in the newest configuration. */

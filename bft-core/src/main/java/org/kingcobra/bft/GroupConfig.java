@@ -60,7 +60,7 @@ public record GroupConfig(
     private static final Logger LOG = LoggerFactory.getLogger(GroupConfig.class);
 
     /**
-     * Limits that decide what a batch executes. They are fixed for the life of a group.
+     * Limits that decide which operations a batch executes. They never change in a group.
      *
      * @param window batches that are ordered at one time
      * @param checkpointInterval the fewest batches between two checkpoints; a larger state takes a multiple of it
@@ -161,12 +161,20 @@ public record GroupConfig(
         return Replicas.network().create(folder, replicas, standbys, rules);
     }
 
-    /** Reads a {@code group.yaml}. A {@link GroupStartException} says what is missing, unknown or damaged. */
+    /**
+     * Reads a {@code group.yaml}.
+     *
+     * @throws GroupStartException if the file cannot be read, or a field is missing, unknown or damaged
+     */
     public static GroupConfig load(Path file) {
         return Replicas.network().load(file);
     }
 
-    /** Writes the file, or replaces it atomically. Throws {@link GroupStartException} if that fails. */
+    /**
+     * Writes the file, or replaces it atomically.
+     *
+     * @throws GroupStartException if that fails
+     */
     public void save(Path file) {
         Replicas.network().save(this, file);
     }
@@ -182,7 +190,11 @@ public record GroupConfig(
         return keyFolder.resolve(name + ".p12");
     }
 
-    /** Reads a {@link #keyFile}. Throws {@link GroupStartException} if it is missing or the password is wrong. */
+    /**
+     * Reads a {@link #keyFile}.
+     *
+     * @throws GroupStartException if it is missing or the password is wrong
+     */
     public Identity identity(String name) {
         try {
             Identity identity = readKey(keyFile(name));
@@ -193,7 +205,11 @@ public record GroupConfig(
         }
     }
 
-    /** Writes a new {@link #keyFile}. Throws {@link GroupStartException} if it exists or cannot be written. */
+    /**
+     * Writes a new {@link #keyFile}.
+     *
+     * @throws GroupStartException if it exists or cannot be written
+     */
     public void saveIdentity(String name, Identity identity) {
         try {
             KeyFiles.write(keyFile(name), identity, password());

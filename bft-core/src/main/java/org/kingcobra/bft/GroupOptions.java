@@ -66,6 +66,7 @@ public final class GroupOptions {
         return engine;
     }
 
+    /** The timeouts and sizes of the ordering engine. */
     public EngineSettings settings() {
         return settings;
     }
@@ -263,6 +264,11 @@ public final class GroupOptions {
      * @param durability {@link Durability#DURABLE} or {@link Durability#ASYNC}
      */
     public record Folder(Path path, Durability durability) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException for {@link Durability#MEMORY}
+         */
         public Folder {
             checkArgument(durability != Durability.MEMORY, "expected a mode that writes files, got %s", durability);
         }
@@ -294,6 +300,12 @@ public final class GroupOptions {
 
         public static final EngineSettings DEFAULT = new EngineSettings(1_000, 400, 4 << 20);
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the timeout is below 10 ms, the term is not from 10 to 600,000 ms, a
+         *     batch holds no envelope, an envelope has fewer than 1,024 bytes, or the confirmed time is negative
+         */
         public EngineSettings {
             checkArgument(
                     leaderTimeoutMillis >= 10,
@@ -318,6 +330,7 @@ public final class GroupOptions {
             this(leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, FormatVersion.NEWEST, 0, TERM_MILLIS);
         }
 
+        /** A copy whose replicas write and read no newer format than this one. */
         public EngineSettings withFormatVersion(FormatVersion version) {
             return new EngineSettings(
                     leaderTimeoutMillis,
@@ -328,6 +341,11 @@ public final class GroupOptions {
                     leaderTermMillis);
         }
 
+        /**
+         * A copy in which a command may be pending this long before its leader is suspected.
+         *
+         * @throws IllegalArgumentException if the timeout is below 10 ms
+         */
         public EngineSettings withLeaderTimeoutMillis(int millis) {
             return new EngineSettings(
                     millis, batchEnvelopesMax, envelopeBytesMax, formatVersion, confirmedEpochMicros, leaderTermMillis);

@@ -31,14 +31,22 @@ public final class RefusedException extends RuntimeException {
         this.explanation = explanation;
     }
 
-    /** Refuses unless the condition holds. */
+    /**
+     * Refuses unless the condition holds.
+     *
+     * @throws RefusedException if the condition is false
+     */
     public static void unless(boolean condition, Enum<?> reason) {
         if (!condition) {
             throw new RefusedException(reason);
         }
     }
 
-    /** Refuses unless the condition holds, with an explanation. */
+    /**
+     * Refuses unless the condition holds, with an explanation.
+     *
+     * @throws RefusedException if the condition is false
+     */
     public static void unless(boolean condition, Enum<?> reason, String explanation) {
         if (!condition) {
             throw new RefusedException(reason, explanation);

@@ -13,14 +13,16 @@ import org.kingcobra.bft.state.StateImage;
 
 /** A running group of replicas. All methods are safe to call from any thread. */
 public interface ReplicaGroup extends AutoCloseable {
+    /** The group's first replicas and its nonce, from which its id follows. */
     Genesis genesis();
 
+    /** The promises of the group's ordering engine, and the crashes that its state survives. */
     EngineGuarantees guarantees();
 
     /** The configurations so far. Only a group {@link GroupOptions#withAuthority with an authority} has more than one. */
     ConfigurationChain configurations();
 
-    /** Of the newest configuration. */
+    /** The size of the newest configuration. */
     default GroupSize size() {
         return configurations().newest().size();
     }
@@ -38,10 +40,17 @@ public interface ReplicaGroup extends AutoCloseable {
     /** The versions of the replica's services, by ascending tag. */
     List<ServiceStatus> services(int replica);
 
-    /** The health and the counters of one replica. Engine {@code bftsmart} throws {@link IllegalStateException}. */
+    /**
+     * The health and the counters of one replica.
+     *
+     * @throws IllegalStateException on the engine {@code bftsmart}
+     */
     ReplicaMetrics metrics(int replica);
 
-    /** Looks at a service of one replica between two batches; the view must neither change nor keep it. */
+    /**
+     * Applies a function to a service of one replica between two batches. The function must neither change nor keep the
+     * service.
+     */
     <S extends Service, R> R inspect(int replica, Class<S> type, Function<S, R> view);
 
     /** The state of one replica, page by page. Of its archive files it holds only the roots. */
@@ -67,10 +76,10 @@ public interface ReplicaGroup extends AutoCloseable {
     void crash(int replica);
 
     /**
-     * Starts a replica again that has stopped. It takes the state from the others, or from its files, and catches up while the group
-     * goes on; until then it counts as faulty.
+     * Restarts a stopped replica. It loads its files or fetches the state, and catches up while the group continues.
+     * Until then it counts as faulty.
      *
-     * @throws IllegalStateException if it runs, or the engine does not let replicas come back ({@link EngineGuarantees})
+     * @throws IllegalStateException if it is running, or the engine cannot restart replicas ({@link EngineGuarantees})
      * @throws GroupStoppedException if the whole group has stopped: close it, and start it again from its folder
      */
     void restart(int replica);
@@ -83,9 +92,11 @@ public interface ReplicaGroup extends AutoCloseable {
     void restart(int replica, Mount... mounts);
 
     /**
-     * Starts the replica to which the authority has given a seat, and stops the seat's last holder. It catches up by itself.
+     * Starts a replica under the id that the authority has given to its key, and stops that id's previous holder. The
+     * replica catches up by itself.
      *
-     * @throws IllegalArgumentException if the key does not have the seat, was started before, or a lower seat never was
+     * @throws IllegalArgumentException if the key does not hold the id, the key was started before, or a lower id was
+     *     never started
      */
     void start(int replicaId, Identity identity);
 
@@ -94,7 +105,7 @@ public interface ReplicaGroup extends AutoCloseable {
     void close();
 
     /**
-     * Where a replica is: two correct replicas with equal sequences have equal chain heads and state roots.
+     * A replica's progress. Two correct replicas with equal sequences have equal chain heads and state roots.
      *
      * @param sequence the last executed batch, 0 before the first
      * @param chainHead digest over every executed batch and its replies
@@ -113,8 +124,8 @@ public interface ReplicaGroup extends AutoCloseable {
     /**
      * A replica of a group has stopped, and will not run again unless it is {@link ReplicaGroup#restart restarted}.
      *
-     * @param reason why, for people
-     * @param groupStopped whether so many have stopped by now that the group executes nothing any more
+     * @param reason the cause, for people
+     * @param groupStopped whether too few replicas are left for the group to execute anything
      */
     record ReplicaStop(int replica, String reason, boolean groupStopped) {}
 }

@@ -48,6 +48,7 @@ public final class ReplicaOptions {
         return data;
     }
 
+    /** The crashes that the replica's votes survive. */
     public Durability durability() {
         return durability;
     }
@@ -67,10 +68,12 @@ public final class ReplicaOptions {
         return tls;
     }
 
+    /** The replica's timeouts and format version. */
     public EngineSettings settings() {
         return settings;
     }
 
+    /** The quotas for incoming connections. */
     public ConnectionLimits limits() {
         return limits;
     }
@@ -207,6 +210,11 @@ public final class ReplicaOptions {
         /** Eight addresses with unfinished handshakes, and the status connections. */
         private static final int HANDSHAKE_QUOTAS = 9;
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the deadline is below 2,000 ms, or a quota is below 1
+         */
         public ConnectionLimits {
             checkArgument(deadlineMillis >= 2_000, "expected a deadline of at least 2000 ms, got %s", deadlineMillis);
             checkArgument(

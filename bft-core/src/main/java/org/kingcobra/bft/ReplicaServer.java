@@ -18,6 +18,7 @@ public interface ReplicaServer extends AutoCloseable {
      * stopped.
      *
      * @return false if the timeout has passed or the replica has stopped
+     * @throws InterruptedException if the thread is interrupted while it waits
      */
     boolean awaitReady(Duration timeout) throws InterruptedException;
 
@@ -43,6 +44,8 @@ public interface ReplicaServer extends AutoCloseable {
     /**
      * Waits until the replica has stopped. Returns the reason if it failed, and nothing if it was closed or has left
      * the group.
+     *
+     * @throws InterruptedException if the thread is interrupted while it waits
      */
     Optional<String> awaitStop() throws InterruptedException;
 

@@ -7,24 +7,25 @@ import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import org.kingcobra.bft.model.Identity;
 
-/** Starts groups. */
+/** Starts embedded groups, and replicas of groups on several machines. */
 public final class Replicas {
     private Replicas() {}
 
-    /** So many replicas of one state machine in this JVM, without ports or files. */
+    /** Starts n replicas of one state machine in this JVM, without ports or files. */
     public static ReplicaGroup embedded(int n, Supplier<? extends StateMachine> machine) {
         return embedded(n, GroupOptions.DEFAULT, Mount.of(machine));
     }
 
-    /** So many replicas of the mounted services in this JVM, without ports or files. */
+    /** Starts n replicas of the mounted services in this JVM, without ports or files. */
     public static ReplicaGroup embedded(int n, Mount... mounts) {
         return embedded(n, GroupOptions.DEFAULT, mounts);
     }
 
     /**
-     * So many replicas of the mounted services in this JVM.
+     * Starts n replicas of the mounted services in this JVM.
      *
-     * @throws GroupStartException if the engine does not start or is not on the class path, or the group does not agree on a time
+     * @throws GroupStartException if the engine does not start or is not on the class path, or the group does not agree
+     *     on a time
      */
     public static ReplicaGroup embedded(int n, GroupOptions options, Mount... mounts) {
         return launcher().embedded(n, options, mounts);
@@ -36,10 +37,11 @@ public final class Replicas {
     }
 
     /**
-     * Starts one replica of a group on several machines (docs/how-to/run-a-group.md). Returns when it listens, without waiting for
-     * the others. All replicas must mount the same services. It needs {@code io.netty:netty-handler} 4.1 or 4.2.
+     * Starts one replica of a group on several machines (docs/how-to/run-a-group.md). Returns when it listens, without
+     * waiting for the others. All replicas must mount the same services. It needs {@code io.netty:netty-handler} 4.1 or
+     * 4.2.
      *
-     * @param id its seat
+     * @param id its replica id
      * @throws GroupStartException if its key, port or folder cannot be used, or Netty is not on the class path
      */
     public static ReplicaServer join(GroupConfig config, int id, ReplicaOptions options, Mount... mounts) {
@@ -69,25 +71,34 @@ public final class Replicas {
 
     /** The library's implementation of this class. It is looked up as a service, so the API imports no internals. */
     public interface Launcher {
+        /** Implements {@link Replicas#embedded(int, GroupOptions, Mount...)}. */
         ReplicaGroup embedded(int n, GroupOptions options, Mount... mounts);
 
+        /** Implements {@link Replicas#engines}. */
         List<String> engines();
     }
 
     /** As {@link Launcher}, for groups on several machines. */
     public interface Networking {
+        /** Implements {@link GroupConfig.Rules#forHeap}. */
         GroupConfig.Rules rules(long heapBytes);
 
+        /** Implements {@link GroupConfig#create(Path, List, List, GroupConfig.Rules)}. */
         GroupConfig create(Path folder, List<Address> replicas, List<Address> standbys, GroupConfig.Rules rules);
 
+        /** Implements {@link GroupConfig#load}. */
         GroupConfig load(Path file);
 
+        /** Implements {@link GroupConfig#save}. */
         void save(GroupConfig config, Path file);
 
+        /** Implements {@link Replicas#join(GroupConfig, int, ReplicaOptions, Mount...)}. */
         ReplicaServer join(GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts);
 
+        /** Implements {@link Clients#connect(GroupConfig, Identity, ClientOptions)}. */
         Client connect(GroupConfig config, Identity identity, ClientOptions options);
 
+        /** Implements {@link Clients#status}. */
         GroupStatus status(GroupConfig config, Duration timeout);
     }
 }

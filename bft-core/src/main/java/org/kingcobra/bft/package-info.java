@@ -1,7 +1,7 @@
 /**
- * The public API: write a {@code StateMachine} (or a {@code Service} that composes with others), start a
- * {@code ReplicaGroup}, talk to it through a {@code Client}. No signature names a type from {@code internal}. Open
- * {@code StateMachine} first.
+ * The public API: {@code Replicas} starts a {@code ReplicaGroup}, and a {@code Client} calls it. No signature names a
+ * type from {@code internal}. Write a service with {@code org.kingcobra.bft.service}, or as a {@code StateMachine} that
+ * brings its own bytes.
  */
 @NullMarked
 package org.kingcobra.bft;

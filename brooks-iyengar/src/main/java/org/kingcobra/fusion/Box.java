@@ -5,6 +5,11 @@ import java.util.stream.IntStream;
 
 /** A closed axis-parallel box: one interval for each axis, at least one. */
 public record Box(List<Interval> axes) {
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if there is no axis
+     */
     public Box {
         axes = List.copyOf(axes);
         if (axes.isEmpty()) {
@@ -16,10 +21,12 @@ public record Box(List<Interval> axes) {
         return new Box(List.of(axes));
     }
 
+    /** The number of axes. */
     public int dimensions() {
         return axes.size();
     }
 
+    /** The interval on one axis, counted from 0. */
     public Interval axis(int axis) {
         return axes.get(axis);
     }

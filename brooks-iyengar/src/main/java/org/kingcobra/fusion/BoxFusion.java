@@ -178,6 +178,7 @@ public final class BoxFusion {
 
     /** The result of fusing boxes. The outcomes are tested in the order of their declaration. */
     public sealed interface BoxResult {
+        /** Calls the one method of {@code cases} that fits this value, and returns its result. */
         <R> R match(Cases<R> cases);
 
         /** One branch for each outcome. */

@@ -22,6 +22,11 @@ public record DriftCusum(long aboveMicros, long belowMicros) {
 
     private static final long ONE_MICROS = 1_000_000;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless both sums are from 0 to {@link #SUM_MAX_MICROS}
+     */
     public DriftCusum {
         if (Math.min(aboveMicros, belowMicros) < 0 || Math.max(aboveMicros, belowMicros) > SUM_MAX_MICROS) {
             throw new IllegalArgumentException("expected sums from 0 to " + SUM_MAX_MICROS + " micros, got "

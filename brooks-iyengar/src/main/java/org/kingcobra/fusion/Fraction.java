@@ -6,6 +6,11 @@ import java.math.RoundingMode;
 
 /** An exact rational number in lowest terms with a positive denominator. */
 public record Fraction(BigInteger numerator, BigInteger denominator) implements Comparable<Fraction> {
+    /**
+     * Reduces the fraction.
+     *
+     * @throws IllegalArgumentException if the denominator is 0
+     */
     public Fraction {
         if (denominator.signum() == 0) {
             throw new IllegalArgumentException("expected a denominator other than 0 under " + numerator);
@@ -16,6 +21,11 @@ public record Fraction(BigInteger numerator, BigInteger denominator) implements 
         denominator = denominator.divide(signed);
     }
 
+    /**
+     * The fraction in lowest terms.
+     *
+     * @throws IllegalArgumentException if the denominator is 0
+     */
     public static Fraction of(long numerator, long denominator) {
         return new Fraction(BigInteger.valueOf(numerator), BigInteger.valueOf(denominator));
     }
@@ -38,6 +48,11 @@ public record Fraction(BigInteger numerator, BigInteger denominator) implements 
         return new Fraction(numerator.multiply(BigInteger.valueOf(factor)), denominator);
     }
 
+    /**
+     * The quotient.
+     *
+     * @throws IllegalArgumentException if the divisor is 0
+     */
     public Fraction dividedBy(long divisor) {
         return new Fraction(numerator, denominator.multiply(BigInteger.valueOf(divisor)));
     }

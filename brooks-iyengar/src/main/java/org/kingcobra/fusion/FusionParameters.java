@@ -19,6 +19,11 @@ public record FusionParameters(int sensors, int tau) {
         TAU_NOT_BELOW_HALF_OF_SENSORS
     }
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless {@link #check} finds them legal
+     */
     public FusionParameters {
         Status status = check(sensors, tau);
         if (status != Status.LEGAL) {

@@ -12,6 +12,7 @@ public sealed interface FusionResult {
         FUSED
     }
 
+    /** Calls the one method of {@code cases} that fits this value, and returns its result. */
     <R> R match(Cases<R> cases);
 
     Outcome outcome();
@@ -125,6 +126,11 @@ public sealed interface FusionResult {
 
     /** One sensor, by its index from 0, and the class of the evidence against it. */
     public record Accused(int sensor, SensorFault evidence) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the index is negative
+         */
         public Accused {
             if (sensor < 0) {
                 throw new IllegalArgumentException("expected a sensor index from 0, got " + sensor);
@@ -137,6 +143,11 @@ public sealed interface FusionResult {
      * an isolated qualifying point ({@code lo == hi}).
      */
     public record Region(long lo, long hi, int weight) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if lo exceeds hi, or the weight is below 1
+         */
         public Region {
             if (lo > hi || weight < 1) {
                 throw new IllegalArgumentException(

@@ -233,10 +233,12 @@ public final class FusionScratch {
         return regions.count();
     }
 
+    /** The lower end of a region, by its index below {@link #regionCount}. */
     public long regionLo(int region) {
         return regions.lo(region);
     }
 
+    /** The upper end of a region, by its index below {@link #regionCount}. */
     public long regionHi(int region) {
         return regions.hi(region);
     }

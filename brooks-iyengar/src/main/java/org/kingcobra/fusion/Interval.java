@@ -16,6 +16,11 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
         END_OUT_OF_RANGE
     }
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless {@link #check} finds them legal
+     */
     public Interval {
         Status status = check(lo, hi);
         if (status != Status.LEGAL) {
@@ -24,6 +29,7 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
         }
     }
 
+    /** The interval of width 0 at this value. */
     public static Interval point(long value) {
         return new Interval(value, value);
     }

@@ -2,20 +2,29 @@ package org.kingcobra.fusion;
 
 /** One sensor's contribution to one round. Any report but a {@link Reading} covers no point, and counts against tau. */
 public sealed interface SensorReport {
+    /** Calls the one method of {@code cases} that fits this value, and returns its result. */
     <R> R match(Cases<R> cases);
 
+    /**
+     * The report of the interval {@code [lo, hi]}, in whole units of the channel.
+     *
+     * @throws IllegalArgumentException if it is not a legal {@link Interval}
+     */
     static SensorReport reading(long lo, long hi) {
         return new Reading(new Interval(lo, hi));
     }
 
+    /** The report of a sensor that sent nothing. */
     static SensorReport missing() {
         return Missing.INSTANCE;
     }
 
+    /** The report of a sensor that signed two different readings for the round. */
     static SensorReport equivocator() {
         return Equivocator.INSTANCE;
     }
 
+    /** The report of a sensor whose signed reading breaks the channel's rules. */
     static SensorReport violator() {
         return Violator.INSTANCE;
     }

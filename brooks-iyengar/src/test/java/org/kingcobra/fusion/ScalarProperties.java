@@ -20,9 +20,9 @@ import org.kingcobra.fusion.Samples.Sample;
 /** P14 and P22 of FUSION 12, and the related algorithms against their definitions. */
 class ScalarProperties {
     /** The inputs of two processes: the same honest values, and different faulty ones. */
-    record Inputs(List<Fraction> honest, List<Fraction> liesToOne, List<Fraction> liesToOther) {
+    record Inputs(List<Fraction> honest, List<Fraction> faultyToOne, List<Fraction> faultyToOther) {
         int faultySensors() {
-            return liesToOne.size();
+            return faultyToOne.size();
         }
 
         int size() {
@@ -30,11 +30,11 @@ class ScalarProperties {
         }
 
         List<Fraction> one() {
-            return joined(liesToOne);
+            return joined(faultyToOne);
         }
 
         List<Fraction> other() {
-            return joined(liesToOther);
+            return joined(faultyToOther);
         }
 
         Fraction spread() {

@@ -16,6 +16,11 @@ public record CoinId(long serial) implements Comparable<CoinId> {
     private static final long RFC_VARIANT = 0x8000_0000_0000_0000L;
     private static final long SERIAL_MAX = (1L << 62) - 1;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless the serial number is from 1 to 2^62 - 1
+     */
     public CoinId {
         checkArgument(serial >= 1 && serial <= SERIAL_MAX, "expected a serial number from 1, got %s", serial);
     }

@@ -18,6 +18,11 @@ import org.kingcobra.mac.wire.TypedCurrency;
 public record CoinText(UUID uuid, long denomination) {
     private static final int UUID_CHARACTERS = 36;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the denomination is below 1
+     */
     public CoinText {
         checkArgument(denomination >= 1, "expected a denomination of at least 1, got %s", denomination);
     }

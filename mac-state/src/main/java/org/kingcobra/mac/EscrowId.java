@@ -17,6 +17,11 @@ import org.kingcobra.bft.model.ClientId;
 public record EscrowId(int issuer, ByteString name) implements Comparable<EscrowId> {
     public static final int NAME_BYTES_MAX = 64;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless the name has 1 to {@value #NAME_BYTES_MAX} bytes
+     */
     public EscrowId {
         checkArgument(
                 !name.isEmpty() && name.size() <= NAME_BYTES_MAX,

@@ -16,6 +16,11 @@ import org.kingcobra.bft.model.ClientId;
 public record Goods(ClientId issuer, String commodity, long quantity, long expiryMicros) {
     private static final Pattern COMMODITY = Pattern.compile("\\p{Alnum}[\\w./-]{0,63}");
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the commodity is malformed, or the quantity or the expiry is below 1
+     */
     public Goods {
         checkArgument(
                 COMMODITY.matcher(commodity).matches(),

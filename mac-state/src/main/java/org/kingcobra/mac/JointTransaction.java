@@ -49,6 +49,12 @@ public final class JointTransaction {
 
     /** A coin and its value, which the ledger checks: the receiver can rely on it. */
     public record Payment(Spend spend, long denomination) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the denomination is from 1 to
+         *     {@link LedgerConfiguration#DENOMINATION_MAX}
+         */
         public Payment {
             checkArgument(
                     denomination >= 1 && denomination <= LedgerConfiguration.DENOMINATION_MAX,
@@ -65,6 +71,11 @@ public final class JointTransaction {
      * @param hop of the existing receipt; 0 for a new one
      */
     public record Delivery(Goods goods, ClientId receiver, Optional<Digest> receipt, long hop) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the hop is negative, or is not 0 for a new receipt
+         */
         public Delivery {
             checkArgument(receipt.isPresent() ? hop >= 0 : hop == 0, "expected the receipt's hop, got %s", hop);
         }
@@ -78,6 +89,12 @@ public final class JointTransaction {
      */
     public record Part(
             ClientId signer, String reference, long deadlineMicros, List<Payment> payments, List<Delivery> deliveries) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the reference is too long, the deadline is below 1, or a new receipt has
+         *     another issuer or expires before the deadline
+         */
         public Part {
             payments = List.copyOf(payments);
             deliveries = List.copyOf(deliveries);

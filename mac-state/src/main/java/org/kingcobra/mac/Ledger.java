@@ -312,6 +312,11 @@ public final class Ledger implements Service, StakeRegistry {
      * @param holders newest first, as far as each hop links to the one before
      */
     public record HopPath(int hopsClaimed, List<ClientId> holders) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if there are more holders than hops
+         */
         public HopPath {
             holders = List.copyOf(holders);
             checkArgument(

@@ -44,6 +44,11 @@ public final class LedgerCommands {
 
     /** A coin, and the number of moves that its holder expects it to have made. */
     public record CoinAt(long serial, int hop) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the hop is negative
+         */
         public CoinAt {
             checkArgument(hop >= 0, "expected a hop of at least 0, got %s", hop);
         }
@@ -78,6 +83,11 @@ public final class LedgerCommands {
     public record Retire(List<CoinAt> coins) implements Command<Done> {
         public static final int COINS_MAX = 32_768;
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless there are 1 to {@value #COINS_MAX} coins
+         */
         public Retire {
             checkArgument(
                     !coins.isEmpty() && coins.size() <= COINS_MAX,
@@ -103,6 +113,7 @@ public final class LedgerCommands {
      *     search that may be too much work. A wrong number is ignored
      */
     public record Redeem(ByteString slip, long spentHop) implements Command<Redeemed> {
+        /** Redeems the slip, and lets the ledger search for a double spend itself. */
         public Redeem(PaymentSlip slip) {
             this(slip.encode(), 0);
         }
@@ -169,6 +180,7 @@ public final class LedgerCommands {
             }
         }
 
+        /** Whether the receiver has the coins. Otherwise this is a {@link DoubleSpent}. */
         default boolean isPaid() {
             return this instanceof Paid;
         }

@@ -40,6 +40,12 @@ public record LedgerConfiguration(
         /** 250 moves in two minutes, 100,000 escrows, 31 days. */
         public static final Budget USUAL = new Budget(250, 120_000_000, 100_000, 31 * 86_400_000_000L);
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the moves are out of range, a time is below 1 microsecond, or there are
+         *     fewer than 2 escrows
+         */
         public Budget {
             checkArgument(
                     coinMoves >= COIN_MOVES_MIN && coinMoves <= Coins.MOVES_MAX,
@@ -49,7 +55,7 @@ public record LedgerConfiguration(
                     coinMoves);
             checkArgument(
                     periodMicros >= 1 && escrows >= 2 && escrowMicros >= 1,
-                    "expected a period, places and a latest deadline, got %s, %s, %s",
+                    "expected a positive period, at least 2 escrows and a positive latest deadline, got %s, %s, %s",
                     periodMicros,
                     escrows,
                     escrowMicros);
@@ -73,6 +79,12 @@ public record LedgerConfiguration(
         this(mint, supplyCap, denominations, Budget.USUAL);
     }
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the cap is below 1, or the denominations are too few, too many, too large or
+     *     not ascending
+     */
     public LedgerConfiguration {
         denominations = List.copyOf(denominations);
         checkArgument(supplyCap >= 1, "expected a supply cap of at least 1, got %s", supplyCap);

@@ -88,6 +88,11 @@ public final class LedgerQueries {
 
     /** Asks for existing hops after a hop number. A page never changes, so replicas agree on it while the ledger grows. */
     public record HopsAfter(long after, int count) implements Query<HopPage> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if a number is negative, or the count exceeds 8,192
+         */
         public HopsAfter {
             checkArgument(
                     after >= 0 && count >= 0 && count <= HopReader.PAGE_HOPS_MAX,

@@ -46,7 +46,12 @@ public final class MacTransaction {
         return this;
     }
 
-    /** Adds a new receipt for goods that this party owes as their issuer. */
+    /**
+     * Adds a new receipt for goods that this party owes as their issuer.
+     *
+     * @throws IllegalArgumentException if this party is not the issuer
+     * @throws IllegalStateException if the transaction was proposed or has ended
+     */
     public MacTransaction issue(Goods goods, ClientId receiver) {
         checkNotProposed();
         checkArgument(goods.issuer().equals(owner.id()), "expected %s as the issuer of %s", owner.id(), goods);
@@ -54,7 +59,12 @@ public final class MacTransaction {
         return this;
     }
 
-    /** Adds a receipt that this party holds. Handing it to its issuer ends it. */
+    /**
+     * Adds a receipt that this party holds. Handing it to its issuer ends it.
+     *
+     * @throws IllegalArgumentException if this party is not the holder
+     * @throws IllegalStateException if the transaction was proposed or has ended
+     */
     public MacTransaction handOver(GoodsReceipt receipt, ClientId receiver) {
         checkNotProposed();
         checkArgument(receipt.holder().equals(owner.id()), "expected %s as the holder of %s", owner.id(), receipt);
@@ -62,7 +72,12 @@ public final class MacTransaction {
         return this;
     }
 
-    /** Demands coins worth at least this much from the other parties. Demands add up. */
+    /**
+     * Demands coins worth at least this much from the other parties. Demands add up.
+     *
+     * @throws IllegalArgumentException if the value is negative
+     * @throws IllegalStateException if the transaction was proposed or has ended
+     */
     public MacTransaction expect(long value) {
         checkNotProposed();
         checkArgument(value >= 0, "expected a value of at least 0, got %s", value);
@@ -100,12 +115,14 @@ public final class MacTransaction {
     }
 
     /**
-     * Signs the combined terms, once. They must contain this party's proposal unchanged and meet all its demands.
-     * Store the result before you send it: after a crash, {@link MacClient#outcome} needs it.
-     * The coins are not locked. To withdraw, get one of them from {@link MacClient#coins} and {@link MacCoin#renew renew} it.
+     * Signs the combined terms, once. They must contain this party's proposal unchanged and meet all its demands. Store
+     * the result before you send it: after a crash, {@link MacClient#outcome} needs it. The coins are not locked. To
+     * withdraw, get one of them from {@link MacClient#coins} and {@link MacCoin#renew renew} it.
      *
      * @param signer the identity of this party's client
-     * @throws IllegalArgumentException if the terms are not acceptable; nothing is signed, and the transaction stays open
+     * @throws IllegalArgumentException if the terms are not acceptable; nothing is signed, and the transaction stays
+     *     open
+     * @throws IllegalStateException unless the transaction is proposed and has not ended
      */
     public JointTransaction sign(JointTransaction terms, Identity signer) {
         checkState(!ended && proposed.isPresent(), "expected a transaction that is proposed and not yet signed");

@@ -36,6 +36,11 @@ public record ProofOfWork(int digits) {
     /** The cost of verifying one nonce. */
     private static final int NONCE_STEPS = 64;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless the digits are from 0 to {@value #DIGITS_MAX}
+     */
     public ProofOfWork {
         checkArgument(digits >= 0 && digits <= DIGITS_MAX, "expected 0 to %s digits, got %s", DIGITS_MAX, digits);
     }
@@ -54,6 +59,7 @@ public record ProofOfWork(int digits) {
      * Does the work for 1 to {@value #COINS_MAX} coins and returns the mint's command.
      *
      * @param first must be the ledger's next serial number when the command executes
+     * @throws IllegalArgumentException if the count is out of range
      */
     public Mint mintCommand(Digest group, CoinId first, long denomination, int count, ClientId receiver) {
         checkArgument(count >= 1 && count <= COINS_MAX, "expected 1 to %s coins, got %s", COINS_MAX, count);

@@ -11,6 +11,11 @@ import org.kingcobra.bft.model.ClientId;
  * @param hop how often the coin has moved so far
  */
 public record Spend(CoinId coin, int hop, ClientId receiver) {
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the hop is negative
+     */
     public Spend {
         checkArgument(hop >= 0, "expected a hop of at least 0, got %s", hop);
     }

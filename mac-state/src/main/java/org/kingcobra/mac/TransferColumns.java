@@ -29,6 +29,7 @@ public final class TransferColumns {
      * Creates an empty command.
      *
      * @param expectedTransfers the initial capacity
+     * @throws IllegalArgumentException if the capacity is negative
      */
     public TransferColumns(int expectedTransfers) {
         checkArgument(expectedTransfers >= 0, "expected at least 0 transfers, got %s", expectedTransfers);

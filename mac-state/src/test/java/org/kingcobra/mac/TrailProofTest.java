@@ -62,13 +62,13 @@ class TrailProofTest {
         TrailProof proof = asked();
         Cast other = Cast.withThreeCoins();
         other.transfers(ALICE, spend(1, 0, CAROL)); // a ledger in which Bob never held the coin
-        TrailProof lie = other.ledger().trailProof(COIN).orElseThrow();
+        TrailProof falsehood = other.ledger().trailProof(COIN).orElseThrow();
         Map<String, Digest> roots = new TreeMap<>(proof.opening().byCollection());
-        roots.put("hops", lie.trail().roots().hops());
-        roots.put("participants", lie.trail().roots().participants());
-        TrailProof forged = new TrailProof(lie.trail(), new SpaceRoots(roots));
+        roots.put("hops", falsehood.trail().roots().hops());
+        roots.put("participants", falsehood.trail().roots().participants());
+        TrailProof forged = new TrailProof(falsehood.trail(), new SpaceRoots(roots));
         assertEquals("expected collections of the state in question", forged.reasonAgainst(COIN, stateRoot()));
-        TrailProof grafted = new TrailProof(lie.trail(), proof.opening());
+        TrailProof grafted = new TrailProof(falsehood.trail(), proof.opening());
         assertEquals("expected proofs for the roots in question", grafted.reasonAgainst(COIN, stateRoot()));
     }
 

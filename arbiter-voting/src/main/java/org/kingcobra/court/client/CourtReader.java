@@ -31,6 +31,7 @@ import org.kingcobra.court.Verdict;
 public final class CourtReader {
     private final Client client;
 
+    /** Uses a client, and does not close it. */
     public CourtReader(Client client) {
         this.client = client;
     }

@@ -68,7 +68,11 @@ public final class Litigant {
         this(client, identity, Policy.DEFAULT);
     }
 
-    /** As {@link #Litigant(Client, Identity)}, with another policy. */
+    /**
+     * As {@link #Litigant(Client, Identity)}, with another policy.
+     *
+     * @throws IllegalArgumentException if the identity is not the client's
+     */
     public Litigant(Client client, Identity identity, Policy policy) {
         this(client, Turns.secret(identity), policy, matter -> true);
         checkArgument(

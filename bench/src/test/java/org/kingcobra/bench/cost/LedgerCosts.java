@@ -49,7 +49,7 @@ public final class LedgerCosts {
     private static final Identity EVE = Identities.wellKnown("costs eve");
     private static final Identity BOB = Identities.wellKnown("costs bob");
     private static final int COINS = 1_000_000;
-    /** Neighbours in a command lie far apart in memory; no divisor of the number of coins. */
+    /** Neighbours in a command lie far apart in memory. The stride does not divide the number of coins. */
     private static final long STRIDE = 7_919;
 
     private static final int COINS_PER_COMMAND = 65_536;

@@ -116,9 +116,9 @@ public class RollingUpgradeIT {
         Client client = client();
         List<Reply> adds = new CopyOnWriteArrayList<>();
         List<Reply> bonuses = new CopyOnWriteArrayList<>();
-        AtomicBoolean goesOn = new AtomicBoolean(true);
+        AtomicBoolean continues = new AtomicBoolean(true);
         CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
-            while (goesOn.get()) {
+            while (continues.get()) {
                 adds.add(send(client, "add"));
                 bonuses.add(send(client, "bonus"));
             }
@@ -132,7 +132,7 @@ public class RollingUpgradeIT {
         await().atMost(WAIT)
                 .until(() ->
                         load.isDone() || bonuses.stream().filter(Reply::isDone).count() >= 10);
-        goesOn.set(false);
+        continues.set(false);
         load.join();
 
         int refused = (int) bonuses.stream().takeWhile(UNKNOWN::equals).count();

@@ -33,7 +33,7 @@ class HonestOwnersTest {
     private static final long THINK_MICROS = 2_000;
     private static final long CLOCK_MICROS = 50_000;
 
-    private static long deeds(ActivityCounts tally) {
+    private static long actions(ActivityCounts tally) {
         return tally.of(Kind.PAYMENTS) + tally.of(Kind.SLIPS) + tally.of(Kind.ORDERS) + tally.of(Kind.READINGS);
     }
 
@@ -49,12 +49,12 @@ class HonestOwnersTest {
         trade(100_000, 2_000);
     }
 
-    private void trade(long deedsMin, int operationsEach) {
+    private void trade(long actionsMin, int operationsEach) {
         ActivityCounts tally = new ActivityCounts();
         MarketWorkload market = new MarketWorkload(Size.USUAL, tally);
         ClientLoad load = new ClientLoad(CLIENTS, operationsEach, TOGETHER, THINK_MICROS);
         int runs = 0;
-        while (deeds(tally) < deedsMin || tally.of(Kind.CONVICTIONS) == 0) {
+        while (actions(tally) < actionsMin || tally.of(Kind.CONVICTIONS) == 0) {
             Scenario scenario = Scenario.builder()
                     .replicas(4)
                     .seed(runs++)
@@ -69,7 +69,7 @@ class HonestOwnersTest {
             assertEquals(List.of(), report.violations(), scenario.toString());
         }
         System.out.println("market in " + runs + " runs: " + tally);
-        assertTrue(tally.of(Kind.CRASHES) > deeds(tally) / 100, tally.toString());
+        assertTrue(tally.of(Kind.CRASHES) > actions(tally) / 100, tally.toString());
         assertTrue(tally.of(Kind.PROOFS) >= tally.of(Kind.CONVICTIONS), tally.toString());
     }
 }

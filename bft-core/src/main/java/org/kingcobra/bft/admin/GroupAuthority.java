@@ -112,6 +112,7 @@ public final class GroupAuthority {
      * If too few other voters consent within the timeout, the replacement is withdrawn.
      *
      * @param address empty keeps the old address
+     * @throws IllegalStateException if the replacement was withdrawn or undone, or did not begin within the timeout
      */
     public Configuration replace(int replicaId, ClientId key, String address) {
         long number = propose(AuthorityCommands.replace(replicaId, usable(key), address));
@@ -215,7 +216,11 @@ public final class GroupAuthority {
         return chain(ConfigurationChain.of(genesis));
     }
 
-    /** As {@link #chain(Genesis)}, from configurations that are trusted already. */
+    /**
+     * As {@link #chain(Genesis)}, from configurations that are trusted already.
+     *
+     * @throws IllegalArgumentException if the trusted chain is not that of the client's group
+     */
     public ConfigurationChain chain(ConfigurationChain trusted) {
         checkArgument(trusted.groupId().equals(client.groupId()), "expected the genesis of the client's group");
         ConfigurationChain chain = trusted;

@@ -149,7 +149,12 @@ public final class IdempotencyService {
         return mount(authority, permitted, IDS_PER_KEY);
     }
 
-    /** As {@link #mount(ClientId, List)}, with a shorter history: 1 to {@value #IDS_PER_KEY} ids for each key. */
+    /**
+     * As {@link #mount(ClientId, List)}, with a shorter history: 1 to {@value #IDS_PER_KEY} ids for each key.
+     *
+     * @throws IllegalArgumentException if there are more than {@value #KEYS_MAX} keys, or the number of ids is out of
+     *     range
+     */
     public static Mount mount(ClientId authority, List<ClientId> permitted, int idsPerKey) {
         checkArgument(permitted.size() <= KEYS_MAX, "expected at most %s keys, got %s", KEYS_MAX, permitted.size());
         checkArgument(

@@ -20,7 +20,11 @@ public record Authority(List<ClientId> keys, int threshold) {
     /** The most keys of an authority. */
     public static final int KEYS_MAX = 16;
 
-    /** Throws {@link IllegalArgumentException} if a key is repeated, or a number is out of range. */
+    /**
+     * Sorts and checks the keys.
+     *
+     * @throws IllegalArgumentException if a key is repeated, or a number is out of range
+     */
     public Authority {
         keys = ImmutableList.sortedCopyOf(keys);
         checkArgument(

@@ -116,6 +116,7 @@ public final class ConfigurationChain {
         return group;
     }
 
+    /** The last configuration of this chain. The group may have a later one. */
     public Configuration newest() {
         return links.get(links.size() - 1).configuration();
     }
@@ -179,9 +180,10 @@ public final class ConfigurationChain {
     }
 
     /**
-     * Verifies a page of links, which may be any bytes. Known links are skipped, and the first unproven one ends the page.
+     * Verifies a page of links, which may be any bytes. Known links are skipped, and the first unproven one ends the
+     * page.
      *
-     * @return a longer chain, or this very object if the page proves nothing new
+     * @return a longer chain, or this object if the page proves nothing new
      */
     public ConfigurationChain extendedBy(ByteString page, SignatureCheck signatures) {
         List<ChainLink> proven = new ArrayList<>();

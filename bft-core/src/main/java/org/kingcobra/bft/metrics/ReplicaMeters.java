@@ -58,7 +58,7 @@ public final class ReplicaMeters implements MeterBinder {
                     .tags(tags.and("state", word(health)))
                     .register(registry);
         }
-        // 100 us to 13 s
+        // The buckets range from 100 us to 13 s.
         Duration[] buckets = IntStream.range(0, 18)
                 .mapToObj(power -> Duration.ofNanos(100_000L << power))
                 .toArray(Duration[]::new);

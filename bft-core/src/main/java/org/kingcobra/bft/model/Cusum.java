@@ -91,6 +91,7 @@ public record Cusum(int up, int down, int thresholdBits) {
      * An upper bound on the chance of a false alarm, from 0 to 1, for display. Replicated state must not depend on it.
      *
      * @param observations how many the subject has had; not negative
+     * @throws IllegalArgumentException if the number is negative
      */
     public double falseAlarmBound(long observations) {
         checkArgument(observations >= 0, "expected at least 0 observations, got %s", observations);

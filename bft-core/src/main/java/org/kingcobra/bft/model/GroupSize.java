@@ -20,7 +20,11 @@ public record GroupSize(int n) {
         checkArgument(n >= 1 && n <= MAX_REPLICAS, "expected 1 to %s replicas, got %s", MAX_REPLICAS, n);
     }
 
-    /** The smallest group that tolerates {@code f} faulty replicas: n = 3f+1. */
+    /**
+     * The smallest group that tolerates {@code f} faulty replicas: n = 3f+1.
+     *
+     * @throws IllegalArgumentException if f is negative, or the group would exceed {@link #MAX_REPLICAS}
+     */
     public static GroupSize tolerating(int f) {
         checkArgument(f >= 0, "expected a fault bound of at least 0, got %s", f);
         return new GroupSize(Math.addExact(Math.multiplyExact(3, f), 1));

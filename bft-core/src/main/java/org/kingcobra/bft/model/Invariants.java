@@ -22,21 +22,33 @@ public final class Invariants {
 
     private Invariants() {}
 
-    /** Halts the replica with a {@link BrokenInvariantError} unless the condition holds. */
+    /**
+     * Halts the replica with a {@link BrokenInvariantError} unless the condition holds.
+     *
+     * @throws BrokenInvariantError if the condition is false
+     */
     public static void check(boolean condition, String message) {
         if (!condition) {
             throw new BrokenInvariantError(message);
         }
     }
 
-    /** As {@link #check(boolean, String)}, with values for the {@code %s} of the message. */
+    /**
+     * As {@link #check(boolean, String)}, with values for the {@code %s} of the message.
+     *
+     * @throws BrokenInvariantError if the condition is false
+     */
     public static void check(boolean condition, String message, Object... values) {
         if (!condition) {
             throw new BrokenInvariantError(String.format(java.util.Locale.ROOT, message, values));
         }
     }
 
-    /** As {@link #check(boolean, String)}, without boxing on a path that runs for every command. */
+    /**
+     * As {@link #check(boolean, String)}, without boxing on a path that runs for every command.
+     *
+     * @throws BrokenInvariantError if the condition is false
+     */
     public static void check(boolean condition, String message, long first, long second) {
         if (!condition) {
             throw new BrokenInvariantError(String.format(java.util.Locale.ROOT, message, first, second));

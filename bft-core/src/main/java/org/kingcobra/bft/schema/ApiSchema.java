@@ -93,7 +93,7 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
             this.scalar = scalar;
         }
 
-        /** Such as {@code int32}; empty for a message or an enum. */
+        /** The name of the scalar type, such as {@code int32}; empty for a message or an enum. */
         public String scalar() {
             return scalar;
         }

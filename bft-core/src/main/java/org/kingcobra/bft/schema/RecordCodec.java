@@ -172,7 +172,12 @@ public final class RecordCodec<T> implements Codec<T> {
         var unused = encode(value);
     }
 
-    /** The value as a replica would read it back under a version. Nobody can change the result. */
+    /**
+     * The value as a replica would read it back under a version. Nobody can change the result.
+     *
+     * @throws IllegalArgumentException if the value is null or cannot be encoded, or its constructor refuses the
+     *     decoded fields
+     */
     public T copy(T value, int version) {
         checkArgument(value != null, "expected a %s, got null", name);
         if (!isMutable && version >= newestVersion) {

@@ -77,7 +77,7 @@ public sealed interface Shape {
             Supplier<List<Field>> lazyFields,
             Function<Object[], Object> constructor)
             implements Shape {
-        /** By ascending number. */
+        /** The fields by ascending number. */
         public List<Field> fields() {
             return lazyFields.get();
         }
@@ -85,12 +85,16 @@ public sealed interface Shape {
 
     /** A sealed interface, as a message with one {@code oneof}. */
     record Union(String name, Class<?> type, Supplier<List<Case>> lazyCases) implements Shape {
-        /** By ascending name. */
+        /** The cases by ascending name. */
         public List<Case> cases() {
             return lazyCases.get();
         }
 
-        /** The case of a value. */
+        /**
+         * The case of a value.
+         *
+         * @throws IllegalArgumentException if the value belongs to no case
+         */
         public Case caseOf(Object value) {
             for (Case each : cases()) {
                 if (each.type().isInstance(value)) {

@@ -62,9 +62,11 @@ public final class Definition {
     }
 
     /**
-     * Declares what a later version adds. Until all replicas run that version, its requests are refused as unknown, and its
-     * maps and cells ignore writes. A handler takes the place of an earlier version's handler for the same type.
-     * Fields, constants and events are marked with {@link Since}.
+     * Declares the additions of a later version. Until all replicas run that version, its requests are refused as
+     * unknown, and its maps and cells ignore writes. A handler takes the place of an earlier version's handler for the
+     * same type. Fields, constants and events are marked with {@link Since}.
+     *
+     * @throws IllegalArgumentException if the version is below 1
      */
     public Definition since(int version) {
         checkArgument(version >= Mount.FIRST_VERSION, "expected a version from 1, got %s", version);
@@ -178,6 +180,8 @@ public final class Definition {
      * counts as its encoding and about 200 bytes, and is charged to the client that created or last enlarged it. A
      * client may hold as much as remains free, so one client alone can take half. Beyond that, its commands are refused
      * as {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}. Every replica needs about this much heap for a full service.
+     *
+     * @throws IllegalArgumentException if the capacity is below 1 byte
      */
     public void capacity(long bytes) {
         checkArgument(bytes > 0, "expected a capacity of at least 1 byte, got %s", bytes);

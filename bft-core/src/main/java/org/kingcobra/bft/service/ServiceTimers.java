@@ -18,7 +18,7 @@ import org.kingcobra.bft.state.ReplicatedCell;
 /** The timers of one typed service, in the order in which they fall due. */
 final class ServiceTimers {
     private static final long FIRST_RETRY_MICROS = 1_000_000;
-    /** 4,096 seconds. */
+    /** The longest delay is 4,096 seconds. */
     private static final int RETRY_DOUBLINGS_MAX = 12;
 
     /** @param failures how often its handler has thrown */

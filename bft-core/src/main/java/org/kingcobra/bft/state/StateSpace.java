@@ -77,6 +77,10 @@ public final class StateSpace {
     /**
      * Declares a collection that the service implements itself. Its changes can be undone only if it implements
      * {@link Journal.Undoable}.
+     *
+     * @throws IllegalArgumentException if the name is taken, or the space has {@link SpaceRoots#COLLECTIONS_MAX}
+     *     collections
+     * @throws IllegalStateException after the mount's factory has returned
      */
     public <C extends ReplicatedCollection> C add(String collection, C contents) {
         checkState(

@@ -194,12 +194,20 @@ public final class CausalGraph {
                 .toList();
     }
 
-    /** An event's direct causes, by name. Throws {@link IllegalArgumentException} for an unknown event. */
+    /**
+     * An event's direct causes, by name.
+     *
+     * @throws IllegalArgumentException for an unknown event
+     */
     public List<String> causes(String event) {
         return List.copyOf(vertex(event).causes);
     }
 
-    /** An event's logical time. Throws {@link IllegalArgumentException} for an unknown event. */
+    /**
+     * An event's logical time.
+     *
+     * @throws IllegalArgumentException for an unknown event
+     */
     public EventStamp stamp(String event) {
         checkArgument(stamps.containsKey(event), "expected an event of the graph, got '%s'", event);
         return requireNonNull(stamps.get(event));

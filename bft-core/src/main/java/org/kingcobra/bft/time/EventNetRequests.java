@@ -26,6 +26,12 @@ public final class EventNetRequests {
 
     /** Creates a net. The writers are the clients of process 0, 1, and so on. */
     public record CreateNet(String name, List<ClientId> writers) implements Command<NetId> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the name is too long, or there are not 1 to {@link #PROCESSES_MAX}
+         *     writers
+         */
         public CreateNet {
             checkName(name);
             checkArgument(
@@ -39,6 +45,12 @@ public final class EventNetRequests {
     /** Records the next event of a process, after the given causes. */
     public record AppendEvent(NetId net, int process, NetEvent event, List<EventId> causes)
             implements Command<RecordedEvent> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the event or its name is too long, or there are more than
+         *     {@link #CAUSES_MAX} causes
+         */
         public AppendEvent {
             checkName(event.name());
             checkArgument(causes.size() <= CAUSES_MAX, "expected at most %s causes, got %s", CAUSES_MAX, causes.size());
@@ -57,6 +69,11 @@ public final class EventNetRequests {
 
     /** Reads the first page of one process's kept events in a range of numbers. It is refused unless the last one is kept. */
     public record GetEvents(NetId net, EventId first, long lastNumber) implements Query<List<RecordedEvent>> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the last number is below the first
+         */
         public GetEvents {
             checkArgument(
                     first.number() <= lastNumber, "expected a last number from %s, got %s", first.number(), lastNumber);

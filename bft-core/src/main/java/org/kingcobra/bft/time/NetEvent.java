@@ -51,7 +51,7 @@ public record NetEvent(String name, List<String> partakers, List<Interaction> in
     /**
      * Reads a vertex line. Spaces around names and a final {@code #} are allowed.
      *
-     * @throws IllegalArgumentException with what was expected
+     * @throws IllegalArgumentException if the line is malformed; the message gives the expected form
      */
     public static NetEvent parse(String line) {
         List<String> fields =

@@ -111,7 +111,11 @@ public record ForkAudit(
         return of(folders, trusted, Ed25519.fastest());
     }
 
-    /** As {@link #of(List, ConfigurationChain)}, with another check of signatures. */
+    /**
+     * As {@link #of(List, ConfigurationChain)}, with another check of signatures.
+     *
+     * @throws IOException if a path is no folder that can be listed
+     */
     public static ForkAudit of(List<Path> folders, ConfigurationChain trusted, SignatureCheck signatures)
             throws IOException {
         return new FolderAudit(folders, Optional.of(trusted), signatures).run();

@@ -111,7 +111,11 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
                 .encode();
     }
 
-    /** The file's bytes. Throws {@link IllegalArgumentException} if they would exceed {@link #BYTES_MAX}. */
+    /**
+     * The file's bytes.
+     *
+     * @throws IllegalArgumentException if they would exceed {@link #BYTES_MAX}
+     */
     public ByteString encode() {
         ByteString bytes = new Cbor.Writer()
                 .array(FIELDS)

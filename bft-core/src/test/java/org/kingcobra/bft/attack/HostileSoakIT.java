@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
 import org.kingcobra.bft.internal.embedded.Soak;
 
-/** All attacks of strangers and links in turn, under load. What the process holds must not grow from round to round. */
+/**
+ * All attacks of strangers and links in turn, under load. The resources of the process must not grow from round to
+ * round.
+ */
 @Tag("nightly")
 class HostileSoakIT {
     private static final int SECONDS = Integer.getInteger("kingcobra.soak.seconds", 600);

@@ -22,7 +22,7 @@ import org.kingcobra.bft.Address;
 final class LinkProxy implements AutoCloseable {
     private static final int CAPTURE_BYTES_MAX = 4 << 20;
 
-    /** What happens to the bytes of one direction. */
+    /** A fault on the bytes of one direction. */
     enum LinkFault {
         NONE,
         /** Each read waits 20 ms. */

@@ -59,7 +59,7 @@ import org.kingcobra.bft.model.Identity;
 /** Attacks on one group over TLS (docs/reference/attacks.md). After each, all four replicas must hold the honest history. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SocketAttacksIT {
-    private final Set<Integer> stolenSeats = new TreeSet<>();
+    private final Set<Integer> stolenIds = new TreeSet<>();
     private AttackedGroup group;
     private SocketAttacks attacks;
 
@@ -75,7 +75,7 @@ class SocketAttacksIT {
         IntStream.range(0, AttackedGroup.REPLICAS).forEach(group::start);
         group.work();
         group.assertIntact();
-        assertTrue(stolenSeats.containsAll(convicted()), "a correct replica is accused: " + convicted());
+        assertTrue(stolenIds.containsAll(convicted()), "a correct replica is accused: " + convicted());
     }
 
     @AfterAll
@@ -222,7 +222,7 @@ class SocketAttacksIT {
     void aThiefOfTheLeadersKeyDividesNobodyAndIsConvicted() throws IOException {
         Slot regency = regency(0);
         int replicaId = leader(regency);
-        stolenSeats.add(replicaId);
+        stolenIds.add(replicaId);
         Membership keys = signers();
         List<Batch> batches =
                 List.of(Batch.of(List.of(attacks.forgedEnvelope())), Batch.of(List.of(attacks.noise(50))), Batch.EMPTY);

@@ -41,7 +41,7 @@ class ProofFileTest {
     private static final Identity NEW = Identities.wellKnown("new replica");
     private static final ConfigurationChain REPLACED = replacing(0, NEW);
     private static final ByteString TRUTH = Replies.reply(ALICE.id(), 1, "truth");
-    private static final ByteString LIE = Replies.reply(ALICE.id(), 1, "lie");
+    private static final ByteString FALSE_RESULT = Replies.reply(ALICE.id(), 1, "lie");
 
     private static ConfigurationChain replacing(int replicaId, Identity by) {
         Configuration next = CHAIN.newest().with(replicaId, new Configuration.Member(by.id(), "", true));
@@ -185,8 +185,8 @@ class ProofFileTest {
         assertRefused(
                 "expected one reply",
                 Kind.FAULTY_REPLY,
-                replies(honest, Replies.signed(2, 9, LIE), Replies.signed(3, 9, LIE)));
-        assertRefused("no replica", Kind.FAULTY_REPLY, replies(Replies.forged(3, 9, LIE)));
+                replies(honest, Replies.signed(2, 9, FALSE_RESULT), Replies.signed(3, 9, FALSE_RESULT)));
+        assertRefused("no replica", Kind.FAULTY_REPLY, replies(Replies.forged(3, 9, FALSE_RESULT)));
     }
 
     @Test

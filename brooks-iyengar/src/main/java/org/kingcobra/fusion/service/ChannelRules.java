@@ -32,6 +32,12 @@ public record ChannelRules(
         long firstRound) {
     /** One unit of a reading is 10^-scale of the named physical unit. */
     public record Unit(String name, int scale) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the name is too long or has control characters, or the scale is not from
+         *     0 to 18
+         */
         public Unit {
             checkArgument(
                     name.length() <= UNIT_LENGTH_MAX
@@ -42,6 +48,12 @@ public record ChannelRules(
         }
     }
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if there are no sensors or too many, a key or name is repeated, tau is not below
+     *     half of the sensors, or the first round is out of range
+     */
     public ChannelRules {
         sensors = List.copyOf(sensors);
         int count = sensors.size();
@@ -66,14 +78,17 @@ public record ChannelRules(
                 firstRound);
     }
 
+    /** The same rules with another rule for closing rounds. */
     public ChannelRules with(CloseRule rule) {
         return new ChannelRules(unit, sensors, tau, limits, estimator, rule, firstRound);
     }
 
+    /** The same rules with another estimator. */
     public ChannelRules with(Estimator other) {
         return new ChannelRules(unit, sensors, tau, limits, other, closeRule, firstRound);
     }
 
+    /** The same rules with other limits on readings. */
     public ChannelRules with(ReadingLimits other) {
         return new ChannelRules(unit, sensors, tau, other, estimator, closeRule, firstRound);
     }
@@ -107,6 +122,11 @@ public record ChannelRules(
         /** A round closes when every sensor has reported, without a deadline. */
         public static final CloseRule WHEN_COMPLETE = new CloseRule(true, 0);
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the deadline is from 0 to 7 days
+         */
         public CloseRule {
             checkArgument(
                     deadlineMicros >= 0 && deadlineMicros <= FusionLimits.DEADLINE_MICROS_MAX,
@@ -141,6 +161,11 @@ public record ChannelRules(
         public static final ReadingLimits ANY =
                 new ReadingLimits(-Interval.LIMIT, Interval.LIMIT, 0, 2 * Interval.LIMIT);
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the limits exceed {@link Interval#LIMIT}, or no reading can keep them
+         */
         public ReadingLimits {
             checkArgument(
                     validMin >= -Interval.LIMIT

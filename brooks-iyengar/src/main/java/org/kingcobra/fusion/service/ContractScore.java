@@ -23,6 +23,11 @@ public record ContractScore(int score, boolean isAlarmed) {
     /** The state before any round. */
     public static final ContractScore START = new ContractScore(0, false);
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the score is out of range, or does not fit {@code isAlarmed}
+     */
     public ContractScore {
         checkArgument(
                 isAlarmed ? score > 0 && score <= TEST.scoreMax() : score >= 0 && !TEST.isAlarm(score),

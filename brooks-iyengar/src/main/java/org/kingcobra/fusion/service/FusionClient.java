@@ -38,6 +38,7 @@ import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 public final class FusionClient {
     private final Client client;
 
+    /** Uses a client, and does not close it. */
     public FusionClient(Client client) {
         this.client = client;
     }
@@ -93,6 +94,7 @@ public final class FusionClient {
      *
      * @param sensor the identity of this client
      * @param group {@link org.kingcobra.bft.model.Genesis#groupId()}
+     * @throws IllegalArgumentException if the sensor is not this client's identity
      */
     public CompletableFuture<Answer<SignedReading>> sign(
             Identity sensor, Digest group, ClientId receiver, FusionConfig config, Reading reading) {

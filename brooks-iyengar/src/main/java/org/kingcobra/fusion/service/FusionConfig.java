@@ -19,6 +19,11 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra fusion configuration");
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the channel's name is illegal, or the epoch is below {@link #FIRST_EPOCH}
+     */
     public FusionConfig {
         LegalNames.check(channel);
         checkArgument(epoch >= FIRST_EPOCH, "expected an epoch from %s, got %s", FIRST_EPOCH, epoch);

@@ -69,6 +69,11 @@ public final class FusionRequests {
 
     /** Reads results without their regions. Each round is named once, so the kept results bound the answer. */
     public record GetRounds(String channel, List<Long> rounds) implements Query<List<RoundAnswer>> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless there are 1 to {@link #ROUNDS_PER_COMMAND_MAX} distinct rounds
+         */
         public GetRounds {
             checkCount(rounds, "rounds");
             checkArgument(rounds.stream().distinct().count() == rounds.size(), "expected each round once");

@@ -29,7 +29,7 @@ final class ReceiverViews {
     ReceiverViews add(List<SensorReport> told) {
         checkArgument(
                 told.size() == parameters.sensors(),
-                "expected what each of %s sensors told, got %s",
+                "expected a report of each of %s sensors, got %s",
                 parameters.sensors(),
                 told.size());
         views.add(List.copyOf(told));

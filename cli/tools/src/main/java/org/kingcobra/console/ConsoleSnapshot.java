@@ -70,7 +70,7 @@ public record ConsoleSnapshot(
      * One sensor channel.
      *
      * @param rounds the last closed ones that are still kept, oldest first
-     * @param readAt earlier than the snapshot's if the group has so many channels that they are read in turns
+     * @param readAt earlier than the snapshot's if the group has too many channels to read at once
      */
     public record ChannelState(ChannelSensors sensors, List<ClosedRound> rounds, Instant readAt) {}
 

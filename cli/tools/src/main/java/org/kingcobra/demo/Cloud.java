@@ -51,7 +51,7 @@ public final class Cloud implements AutoCloseable {
     /** No leader fails here, so a slow machine must not be mistaken for one that did. */
     private static final int LEADER_TIMEOUT_MILLIS = 20_000;
 
-    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(5_000, 120_000);
+    private static final ClientOptions LONG_TIMEOUT = ClientOptions.DEFAULT.withTimeouts(5_000, 120_000);
 
     private final Population population;
     private final ServiceHost host;
@@ -83,7 +83,7 @@ public final class Cloud implements AutoCloseable {
         GroupOptions options = GroupOptions.DEFAULT
                 .withEngine(engine.orElse(own))
                 .withSettings(GroupOptions.EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
-                .withClient(PATIENT)
+                .withClient(LONG_TIMEOUT)
                 .withGenesis(
                         Digest.of(ByteString.copyFromUtf8("demo " + population.seed()))
                                 .bytes(),

@@ -72,20 +72,20 @@ final class Narrator {
     }
 
     private Chapter cheat(String seller) {
-        List<String> deed = new ArrayList<>();
-        deed.add(line(
+        List<String> action = new ArrayList<>();
+        action.add(line(
                 "%s delivers wrong goods in %s of its trades, and contests each dispute.",
                 seller, population.isStory() ? "all" : population.rates().cheating() / 10 + " %"));
-        against(seller, decisions).limit(1).map(Verdict::explanation).forEach(deed::add);
-        return convicted("A seller cheats", seller, deed.toArray(String[]::new));
+        against(seller, decisions).limit(1).map(Verdict::explanation).forEach(action::add);
+        return convicted("A seller cheats", seller, action.toArray(String[]::new));
     }
 
     private Chapter denial(String seller) {
         String buyer = population.victim(seller);
-        String deed = line(
+        String action = line(
                 "%s and %s serve everybody but %s, who disputes each expired order.",
                 seller, population.with(Conduct.DENIER).get(1), buyer);
-        Chapter alarm = convicted("Two sellers collude to deny one buyer", seller, deed);
+        Chapter alarm = convicted("Two sellers collude to deny one buyer", seller, action);
         SortedSet<ClientId> ring = CourtReader.obstructions(convictions).get(participants.id(buyer));
         if (ring == null) {
             return alarm;
@@ -112,8 +112,8 @@ final class Narrator {
     }
 
     /** The offence, and the verdict with its evidence. */
-    private Chapter convicted(String title, String member, String... deed) {
-        List<String> lines = new ArrayList<>(List.of(deed));
+    private Chapter convicted(String title, String member, String... action) {
+        List<String> lines = new ArrayList<>(List.of(action));
         lines.add(against(member, convictions)
                 .findFirst()
                 .map(verdict -> line("%s is suspended in round %d. %s", member, Cloud.roundOf(verdict), named(verdict)))

@@ -27,6 +27,11 @@ public record CapitalisationIndex(Map<String, Constituent> constituents, Rationa
         }
     }
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if there is no constituent, or the divisor is not positive
+     */
     public CapitalisationIndex {
         constituents = ImmutableSortedMap.copyOf(constituents);
         checkArgument(!constituents.isEmpty(), "expected at least one constituent, got none");

@@ -27,6 +27,7 @@ import org.kingcobra.mac.exchange.OrderBook.Placement;
 public final class ExchangeClient {
     private final Client client;
 
+    /** Uses a client, and does not close it. */
     public ExchangeClient(Client client) {
         this.client = client;
     }

@@ -29,6 +29,12 @@ public final class ExchangeRequests {
     public record PlaceOrder(
             String symbol, Side side, long price, long quantity, TimeInForce timeInForce, List<CoinId> coins)
             implements Command<Placement> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless price and quantity are positive, and their product is at most
+         *     {@link StockExchange#ORDER_TICKS_MAX}
+         */
         public PlaceOrder {
             checkArgument(
                     price > 0 && quantity > 0,
@@ -55,6 +61,11 @@ public final class ExchangeRequests {
 
     /** Asks for up to {@link StockExchange#PAGE_ORDERS} resting orders, best first, after the first {@code skip}. */
     public record OrdersOf(String symbol, Side side, int skip) implements Query<List<LimitOrder>> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if {@code skip} is negative
+         */
         public OrdersOf {
             checkArgument(skip >= 0, "expected a skip of at least 0, got %s", skip);
         }

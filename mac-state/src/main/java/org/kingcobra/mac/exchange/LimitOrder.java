@@ -28,12 +28,18 @@ public record LimitOrder(long id, ClientId owner, String symbol, Side side, long
         IMMEDIATE_OR_CANCEL
     }
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless the id, the price and the quantity are positive
+     */
     public LimitOrder {
         checkArgument(id > 0, "expected a positive order id, got %s", id);
         checkArgument(
                 price > 0 && quantity > 0, "expected a positive price and quantity, got %s and %s", price, quantity);
     }
 
+    /** Whether this is a bid. */
     public boolean buys() {
         return side == Side.BUY;
     }

@@ -18,6 +18,11 @@ import org.kingcobra.mac.exchange.CapitalisationIndex.Constituent;
 public record Stock(String symbol, ClientId issuer, long shares, long tick, long price) {
     private static final Pattern SYMBOL = Pattern.compile("[A-Z0-9]{1,16}");
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the symbol is malformed, or a number is not positive
+     */
     public Stock {
         checkArgument(SYMBOL.matcher(symbol).matches(), "expected a symbol of 1 to 16 capital letters or digits");
         checkArgument(

@@ -23,6 +23,12 @@ public record RecordProof(
         long index, long count, ByteString block, List<Digest> path, List<Digest> peaks, Digest tail) {
     private static final int FIELDS_MAX = 16;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if the index is not below the count, or the block's size does not fit its
+     *     records
+     */
     public RecordProof {
         path = List.copyOf(path);
         peaks = List.copyOf(peaks);

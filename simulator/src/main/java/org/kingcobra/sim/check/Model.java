@@ -49,7 +49,7 @@ public interface Model {
     }
 
     /** Replies as a replica does, also if the machine throws or its result is too large. */
-    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    @SuppressWarnings("IllegalCatch") // This is the boundary to services that others write.
     private static Reply answer(StateMachine machine, Ordered command, BiConsumer<OperationId, Throwable> thrown) {
         try {
             Reply reply = machine.apply(command);

@@ -67,6 +67,11 @@ public record Violation(String invariant, long atMicros, int node, long sequence
                     "with timely links and no faulty replica, no leader is replaced before its term ends"),
             new Rule("fair-shares", "with timely links and no faulty replica, each correct client gets its share"));
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless the invariant is one of I0 to I26
+     */
     public Violation {
         checkArgument(
                 invariant.matches("I([0-9]|1[0-9]|2[0-6])"), "expected an invariant from I0 to I26, got %s", invariant);

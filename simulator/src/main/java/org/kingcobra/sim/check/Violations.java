@@ -13,12 +13,14 @@ public final class Violations {
     private final List<Violation> violations = new ArrayList<>();
     private final TreeMap<String, Integer> counts = new TreeMap<>();
 
+    /** Counts a violation, and keeps it unless its invariant has {@link #EACH_MAX} already. */
     public void add(Violation violation) {
         if (counts.merge(violation.invariant(), 1, Integer::sum) <= EACH_MAX) {
             violations.add(violation);
         }
     }
 
+    /** Whether an invariant, such as {@code I17}, was violated. */
     public boolean has(String invariant) {
         return counts.containsKey(invariant);
     }

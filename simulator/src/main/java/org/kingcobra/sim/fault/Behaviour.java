@@ -55,7 +55,7 @@ public enum Behaviour {
     COLLUSION,
     /** Suspects every leader, towards some peers or all. */
     FALSE_SUSPICION,
-    /** As leader never hands over, and goes on proposing after its term. */
+    /** As leader never hands over, and keeps proposing after its term. */
     CLINGING_LEADER,
     /** Asks for the next regency that it would lead, and proposes in it ahead of its turn. */
     USURPER,

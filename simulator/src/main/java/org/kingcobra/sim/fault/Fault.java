@@ -14,6 +14,7 @@ import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
  * <p>Each constructor throws an {@link IllegalArgumentException} for a node or a time that is out of range.
  */
 public sealed interface Fault {
+    /** Calls the one method of {@code cases} that fits this value, and returns its result. */
     <R> R match(Cases<R> cases);
 
     /** The time during which the fault lasts. A crash or a restart has a span of length 0. */
@@ -26,6 +27,7 @@ public sealed interface Fault {
         return FaultKind.of(this);
     }
 
+    /** The text form, such as {@code crash,2,1500}. */
     default String text() {
         return FaultText.of(this);
     }
@@ -37,6 +39,7 @@ public sealed interface Fault {
      * @param when the step at which it crashes, so that only some peers get that step's message
      */
     record Crash(int replicaId, long atMicros, CrashPoint when) implements Fault {
+        /** A crash at exactly this time, in microseconds of virtual time. */
         public Crash(int replicaId, long atMicros) {
             this(replicaId, atMicros, CrashPoint.AT_ONCE);
         }
@@ -95,7 +98,7 @@ public sealed interface Fault {
         }
     }
 
-    /** A replica's process is paused. Its clock goes on, and its messages wait. */
+    /** A replica's process is paused. Its clock keeps running, and its messages wait. */
     record Pause(int replicaId, TimeSpan during) implements Fault {
         public Pause {
             checkNode(replicaId);
@@ -126,6 +129,12 @@ public sealed interface Fault {
         /** The largest drift, which is half of the true speed. */
         public static final int RATE_MAX_PPM = 500_000;
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the node or the jump is out of range, or the drift exceeds
+         *     {@link #RATE_MAX_PPM}
+         */
         public Skew {
             checkNode(replicaId);
             checkArgument(
@@ -157,6 +166,11 @@ public sealed interface Fault {
      * as in a bridge or a ring.
      */
     record Partition(TimeSpan during, List<List<Integer>> groups) implements Fault {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if there is no group, a group is empty, or a node is out of range
+         */
         public Partition {
             checkArgument(!groups.isEmpty(), "expected at least one group of nodes");
             groups = groups.stream().map(Fault::checkedNodes).collect(ImmutableList.toImmutableList());
@@ -172,6 +186,7 @@ public sealed interface Fault {
             return new Partition(other, groups);
         }
 
+        /** Whether the partition separates these two nodes. */
         public boolean cuts(int from, int to) {
             boolean concerned = false;
             boolean other = false;

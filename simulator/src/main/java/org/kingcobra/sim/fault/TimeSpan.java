@@ -7,6 +7,12 @@ public record TimeSpan(long fromMicros, long untilMicros) {
     /** A time after the end of every run: 35 years. */
     public static final long EVER_MICROS = 1L << 50;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless both times are from 0 to {@link #EVER_MICROS}, and the end is not before
+     *     the start
+     */
     public TimeSpan {
         checkArgument(
                 fromMicros >= 0 && fromMicros <= untilMicros && untilMicros <= EVER_MICROS,
@@ -21,6 +27,7 @@ public record TimeSpan(long fromMicros, long untilMicros) {
         return new TimeSpan(0, EVER_MICROS);
     }
 
+    /** Whether the time is at or after the start, and before the end. */
     public boolean contains(long atMicros) {
         return atMicros >= fromMicros && atMicros < untilMicros;
     }

@@ -52,11 +52,17 @@ public final class FaultPlans {
         return new FaultPlans(replicas, faultsMax, EnumSet.of(first, others));
     }
 
+    /**
+     * The same plans, with at most this many faults. The default is 16.
+     *
+     * @throws IllegalArgumentException if the number is negative
+     */
     public FaultPlans atMost(int faults) {
         checkArgument(faults >= 0, "expected at least 0 faults, got %s", faults);
         return new FaultPlans(replicas, faults, kinds);
     }
 
+    /** The arbitrary of these plans. */
     public Arbitrary<FaultPlan> plans() {
         FaultArbitraries faults = new FaultArbitraries(replicas, UNTIL_MICROS);
         return Arbitraries.of(kinds)

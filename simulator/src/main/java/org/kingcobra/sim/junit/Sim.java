@@ -85,7 +85,7 @@ public final class Sim {
      * @param invariants further conditions that must hold after every operation
      */
     @SafeVarargs
-    @SuppressWarnings("varargs") // the list only reads them
+    @SuppressWarnings("varargs") // The list only reads them.
     public final <M extends StateMachine> Sim stateMachine(
             Supplier<M> machine, Asks asks, Invariant<? super M>... invariants) {
         List<Invariant<? super M>> all = List.of(invariants);
@@ -130,6 +130,7 @@ public final class Sim {
         return this;
     }
 
+    /** Runs every schedule without faults. */
     public Sim noFaults() {
         return faults(FaultPlan.EMPTY);
     }

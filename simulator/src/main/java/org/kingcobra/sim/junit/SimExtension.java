@@ -49,7 +49,7 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
      * Copies of the workload with separate classes, one for each replica. If they cannot be loaded, it warns and
      * returns none.
      */
-    @SuppressWarnings("IllegalCatch") // the test's own code, run once more
+    @SuppressWarnings("IllegalCatch") // The test's own code runs once more here.
     private static List<Workload> copies(ExtensionContext context, int replicas) {
         List<Workload> copies = new ArrayList<>();
         try {

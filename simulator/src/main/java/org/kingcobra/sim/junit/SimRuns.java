@@ -106,7 +106,7 @@ final class SimRuns {
      * Runs a scenario. An error that stops the run, such as an assertion in the service, is rethrown with the replay
      * string.
      */
-    @SuppressWarnings("IllegalCatch") // a test's own service runs in there
+    @SuppressWarnings("IllegalCatch") // The test's own service runs in there.
     private SimReport run(Scenario scenario) {
         try {
             return Simulation.run(scenario, tested(scenario));

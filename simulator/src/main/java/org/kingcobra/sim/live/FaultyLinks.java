@@ -109,7 +109,7 @@ final class FaultyLinks implements AutoCloseable {
         try {
             thread.execute(action);
         } catch (RejectedExecutionException e) {
-            return; // the group has ended
+            return; // The group has ended.
         }
     }
 

@@ -46,6 +46,7 @@ public final class FaultyReplicas implements AutoCloseable {
         return new FaultyReplicas(n, options, mounts);
     }
 
+    /** The running group. Closing this object closes it. */
     public ReplicaGroup group() {
         return group;
     }

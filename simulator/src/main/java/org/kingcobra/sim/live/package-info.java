@@ -1,4 +1,6 @@
-/** Faults in groups that run for real: for tests of applications. Open {@link org.kingcobra.sim.live.FaultyReplicas} first. */
+/**
+ * Byzantine faults in real groups, for tests of applications. Open {@link org.kingcobra.sim.live.FaultyReplicas} first.
+ */
 @NullMarked
 package org.kingcobra.sim.live;
 

@@ -21,6 +21,7 @@ public final class RandomStream {
         this.state = state;
     }
 
+    /** The stream of a seed and a name. Equal arguments give equal streams. */
     public static RandomStream named(long seed, String name) {
         Digest digest = Digest.hasher()
                 .add(seed)
@@ -53,15 +54,21 @@ public final class RandomStream {
     public long exponential(long mean) {
         long drawn = nextLong();
         int halvings = Long.numberOfLeadingZeros(drawn | 1);
-        long within = (drawn << halvings << 1) >>> 44; // 20 bits: how far into the halving
+        long within = (drawn << halvings << 1) >>> 44; // These 20 bits give the position within the halving.
         long doubledLog2 = ((long) halvings << 20) + (1 << 20) - within;
         return Math.multiplyExact(Math.multiplyExact(mean, doubledLog2) >> 16, LN_2_IN_16_BITS) >> 20;
     }
 
+    /**
+     * A uniformly drawn element.
+     *
+     * @throws IllegalArgumentException if the list is empty
+     */
     public <T> T pick(List<T> from) {
         return from.get(below(from.size()));
     }
 
+    /** A uniformly drawn constant of the enum. */
     public <E extends Enum<E>> E pick(Class<E> type) {
         return pick(List.of(type.getEnumConstants()));
     }

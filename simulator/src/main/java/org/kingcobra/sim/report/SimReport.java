@@ -48,6 +48,7 @@ public record SimReport(
         return new SimReport(scenario, all, trace, marks, faults, behaviours, virtualMicros, events);
     }
 
+    /** Whether the run has violated no invariant. */
     public boolean isClean() {
         return violations.isEmpty();
     }
@@ -56,6 +57,7 @@ public record SimReport(
     public static final class Marks {
         private final EnumMap<Mark, Long> counts = new EnumMap<>(Mark.class);
 
+        /** Adds 1 to the count of a mark. */
         public void reach(Mark mark) {
             reach(mark, 1);
         }

@@ -19,6 +19,12 @@ public record ClientLoad(
     private static final int OPERATIONS_PER_ENVELOPE_MAX = 1_000;
     private static final long THINK_MAX_MICROS = 3_600_000_000L;
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless there are 0 to 100 clients, 0 to 1,000,000 operations for each, 1 to
+     *     1,000 operations an envelope, 0 to 1 hour to think, and 1 to 16 instances
+     */
     public ClientLoad {
         checkArgument(clients >= 0 && clients <= CLIENTS_MAX, "expected 0 to %s clients, got %s", CLIENTS_MAX, clients);
         checkArgument(
@@ -48,6 +54,7 @@ public record ClientLoad(
         this(clients, operationsPerClient, operationsPerEnvelope, thinkMicros, 1);
     }
 
+    /** The same load with 1 to 16 instances of each client. */
     public ClientLoad withInstances(int perClient) {
         return new ClientLoad(clients, operationsPerClient, operationsPerEnvelope, thinkMicros, perClient);
     }
@@ -56,6 +63,7 @@ public record ClientLoad(
         return new ClientLoad(other, operationsPerClient, operationsPerEnvelope, thinkMicros, instances);
     }
 
+    /** The same load with this many operations for each client. */
     public ClientLoad withOperations(int perClient) {
         return new ClientLoad(clients, perClient, operationsPerEnvelope, thinkMicros, instances);
     }

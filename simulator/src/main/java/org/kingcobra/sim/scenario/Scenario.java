@@ -121,6 +121,7 @@ public final class Scenario {
         return workload;
     }
 
+    /** The parameters of the ordering protocol. */
     public OrderSettings settings() {
         return settings;
     }
@@ -139,6 +140,7 @@ public final class Scenario {
         return beyondBudget;
     }
 
+    /** The faults of the run. */
     public FaultPlan plan() {
         return plan;
     }
@@ -513,6 +515,11 @@ public final class Scenario {
 
         private static final long CLOCK_LEAST_MICROS = 1_000;
 
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the period of clock readings is 0, or at least 1,000 microseconds
+         */
         public Deployment {
             checkArgument(
                     clockMicros == 0 || clockMicros >= CLOCK_LEAST_MICROS,
@@ -525,6 +532,7 @@ public final class Scenario {
             return new Deployment(other, clockMicros, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders);
         }
 
+        /** The same deployment with this period of clock readings: 0 for none, or at least 1,000 microseconds. */
         public Deployment withClockMicros(long other) {
             return new Deployment(durability, other, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders);
         }
@@ -547,6 +555,7 @@ public final class Scenario {
             return new Deployment(durability, clockMicros, signsForReal, formats, spareReplicas, standbys, true);
         }
 
+        /** Whether the replicas ask each other if a boot is the first: see {@link #hasEmptyFolders}. */
         public boolean pollsBoots() {
             return hasEmptyFolders && !reconfigures();
         }
@@ -556,6 +565,7 @@ public final class Scenario {
             return spareReplicas > 0 || standbys > 0;
         }
 
+        /** The same deployment with Ed25519 instead of simulated signatures. */
         public Deployment signingForReal() {
             return new Deployment(durability, clockMicros, true, formats, spareReplicas, standbys, hasEmptyFolders);
         }

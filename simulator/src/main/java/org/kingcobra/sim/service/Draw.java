@@ -93,7 +93,11 @@ public final class Draw {
         return Primitives.wrap(type).cast(any(RecordCodec.of(type)));
     }
 
-    /** Any command or query that the tested service declares, drawn as by {@link #any}. */
+    /**
+     * Any command or query that the tested service declares, drawn as by {@link #any}.
+     *
+     * @throws IllegalStateException if the service declares none
+     */
     public Object anyRequest() {
         checkState(!requests.isEmpty(), "expected a service that declares a command or a query, or a generator");
         return any(random.pick(requests));

@@ -54,8 +54,9 @@ import org.kingcobra.sim.internal.check.ServiceExceptions;
 import org.kingcobra.sim.workload.Setting;
 
 /**
- * The services alone: one more host, which executes each decided batch once and never restarts. It judges the answers,
- * events and states of correct replicas and the reads of clients, and runs the test's own checks. It reports one violation.
+ * The services alone: one more executor, which executes each decided batch once and never restarts. It judges the
+ * answers, events and states of correct replicas and the reads of clients, and runs the test's own checks. It reports
+ * one violation.
  */
 final class ServiceOracle implements Check, ServiceView {
     /** At the end, this many clock readings go to the next timer each. */
@@ -246,7 +247,7 @@ final class ServiceOracle implements Check, ServiceView {
                 checkExceptions(() -> text.operation(query), /* isRequest= */ true);
             }
         } catch (InvalidProtocolBufferException e) {
-            // A Byzantine client has sent junk, which the host has refused.
+            // A Byzantine client has sent junk, which the executor has refused.
         }
     }
 

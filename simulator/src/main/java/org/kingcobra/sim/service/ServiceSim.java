@@ -59,7 +59,11 @@ public final class ServiceSim<S> {
         return new ServiceSim<>((Class<S>) Services.implementationClass(mount), mount, generator);
     }
 
-    /** As {@link #of(Function, Function)}, for a service that has its own name, tag or configuration. */
+    /**
+     * As {@link #of(Function, Function)}, for a service that has its own name, tag or configuration.
+     *
+     * @throws IllegalArgumentException if the mounted service is not of this type
+     */
     public static <S> ServiceSim<S> of(Class<S> type, Mount mount, Function<Draw, ?> generator) {
         Class<?> mounted = Services.implementationClass(mount);
         checkArgument(
@@ -75,7 +79,7 @@ public final class ServiceSim<S> {
         return ServiceWorkload.OPERATOR;
     }
 
-    /** A client by its number, from 0. It is the same in every schedule that has so many clients. */
+    /** A client by its number, from 0. It is the same in every schedule that has this many clients. */
     public static Identity client(int number) {
         return ServiceWorkload.client(number);
     }
@@ -132,7 +136,11 @@ public final class ServiceSim<S> {
         return this;
     }
 
-    /** This much agreed time passes after the last command, for leases and other deadlines that are no timers. */
+    /**
+     * This much agreed time passes after the last command, for leases and other deadlines that are no timers.
+     *
+     * @throws IllegalArgumentException if the duration is negative
+     */
     public ServiceSim<S> idleAtEnd(Duration duration) {
         checkArgument(!duration.isNegative(), "expected a duration of at least 0, got %s", duration);
         idleMicros = TimeUnit.MICROSECONDS.convert(duration);

@@ -7,8 +7,10 @@ import org.kingcobra.bft.RequestedOperation;
 
 /** Shows a workload's operations, answers and events on the page of a run. Each text is one line. */
 public interface OperationText {
+    /** Describes an operation for a report. */
     String operation(RequestedOperation operation);
 
+    /** Describes the reply to an operation for a report. */
     String answer(RequestedOperation operation, Reply reply);
 
     /** The text of an event; empty if its type is unknown. */

@@ -16,6 +16,12 @@ public record Size(int clients, int operations, int together) {
     /** About a hundred operations. */
     public static final Size USUAL = new Size(4, 25, 8);
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless there are 0 to {@link #CLIENTS_MAX} clients, 0 to {@link #OPERATIONS_MAX}
+     *     operations for each, and at least 1 in an envelope
+     */
     public Size {
         checkArgument(clients >= 0 && clients <= CLIENTS_MAX, "expected 0 to %s clients, got %s", CLIENTS_MAX, clients);
         checkArgument(

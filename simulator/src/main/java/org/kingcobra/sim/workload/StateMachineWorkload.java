@@ -53,6 +53,7 @@ public record StateMachineWorkload(
      */
     public record Watched(StateMachine machine, BiConsumer<Ordered, Reply> invariant) {}
 
+    /** A workload in which clients send the payloads of {@code asks}. Another instance of the machine is its model. */
     public StateMachineWorkload(String name, Size size, Supplier<? extends StateMachine> machine, Asks asks) {
         this(name, size, machine, asks, () -> new Watched(machine.get(), (command, reply) -> {}));
     }

@@ -13,6 +13,7 @@ public interface Workload {
     /** The name, of lower-case letters, digits and hyphens. */
     String name();
 
+    /** The number of clients and of their operations. */
     Size size();
 
     /** The weight with which the workload is drawn among the others. An expensive one should have a low weight. */

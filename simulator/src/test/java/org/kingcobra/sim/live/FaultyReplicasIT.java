@@ -48,7 +48,7 @@ class FaultyReplicasIT {
     private static final int ANSWERS = 600;
 
     private static final int IN_FLIGHT = 16;
-    private static final GroupOptions PATIENT =
+    private static final GroupOptions LONG_TIMEOUT =
             GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeouts(1_000, 60_000));
     private static final long GIVE_UP_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -100,7 +100,8 @@ class FaultyReplicasIT {
     @EnumSource
     @Tag("nightly")
     void theGroupGoesOnWithRightAnswers(Behaviour behaviour, @TempDir Path folder) {
-        GroupOptions options = mayRestart(behaviour) ? PATIENT.withFolder(folder, Durability.DURABLE) : PATIENT;
+        GroupOptions options =
+                mayRestart(behaviour) ? LONG_TIMEOUT.withFolder(folder, Durability.DURABLE) : LONG_TIMEOUT;
         try (FaultyReplicas replicas = FaultyReplicas.start(4, options, Mount.of(Counting::new));
                 Client client = replicas.group().client(Identities.generate())) {
             ReplicaGroup group = replicas.group();
@@ -128,7 +129,7 @@ class FaultyReplicasIT {
         slowAnswers = ANSWERS;
         try (FaultyTlsGroup group = new FaultyTlsGroup(folder, Mount.of(Counting::new))) {
             group.startAll();
-            try (Client client = Clients.connect(group.config, Identities.generate(), PATIENT.client())) {
+            try (Client client = Clients.connect(group.config, Identities.generate(), LONG_TIMEOUT.client())) {
                 group.faults.begin(faultyReplica(behaviour), behaviour);
                 play(
                         behaviour,

@@ -34,7 +34,7 @@ class CrashScenariosTest {
 
     @ParameterizedTest
     @MethodSource("stepsAndFaults")
-    void leadersThatCrashForGoodAtAnyStepAreReplacedOneAfterTheOther(Step step, int f) {
+    void leadersThatCrashPermanentlyAtAnyStepAreReplacedOneAfterTheOther(Step step, int f) {
         for (int copies : copies(step, f)) {
             crash(step, f, copies, Optional.empty());
         }

@@ -168,7 +168,7 @@ class LivenessScenariosTest {
                     .behaviours(2, Behaviour.FALSE_TIME)
                     .survives()
                     .misbehaved(Behaviour.FALSE_TIME);
-            assertEquals(0, cluster.latestTimeMicros(), "agreed time before f+1 replicas have told theirs");
+            assertEquals(0, cluster.latestTimeMicros(), "agreed time before f+1 replicas have reported theirs");
         }
     }
 }

@@ -65,7 +65,7 @@ class RestartScenariosTest {
                         .restart(replicaId, at + 20_000, DiskOutcome.LOST_DIRECTORY);
             }
             cluster.survives();
-            assertTrue(cluster.hasRejoined(0), () -> "still without a seat: " + cluster);
+            assertTrue(cluster.hasRejoined(0), () -> "not yet a member: " + cluster);
         }
     }
 
@@ -79,7 +79,7 @@ class RestartScenariosTest {
             cluster.crash(6, 30_000)
                     .restart(6, 60_000, DiskOutcome.LOST_DIRECTORY)
                     .survives();
-            assertTrue(cluster.hasRejoined(6), () -> "still without a seat: " + cluster);
+            assertTrue(cluster.hasRejoined(6), () -> "not yet a member: " + cluster);
             behaviours += cluster.behaviours(Behaviour.FALSE_STATE);
         }
         assertTrue(behaviours > 0, "no faulty replica was asked for a state");
@@ -105,11 +105,11 @@ class RestartScenariosTest {
     @Attack("L14")
     void theMembershipChangesWhileItsLeaderCrashes() {
         for (long delay = 0; delay < 60_000; delay += 2_000) {
-            // Of seven replicas one is amnesiac, and one crashes for good while the first rejoins.
+            // Of seven replicas one is amnesiac, and one crashes permanently while the first rejoins.
             TestCluster cluster =
                     TestCluster.of(delay, 7).crash(6, 5_000).restart(6, 10_000, DiskOutcome.LOST_DIRECTORY);
             cluster.crash(0, 10_000 + delay).survives();
-            assertTrue(cluster.hasRejoined(6), () -> "still without a seat: " + cluster);
+            assertTrue(cluster.hasRejoined(6), () -> "not yet a member: " + cluster);
         }
     }
 

@@ -8,11 +8,11 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What the group agreed to execute at one sequence: envelopes exactly as their clients signed them.
+ * The batch that the group has decided for one sequence. Its envelopes are exactly as their clients signed them.
  *
  * @param sequence from 1, without gaps
  * @param envelopes encoded {@code SignedEnvelope}s
- * @param digests of the envelopes, as far as somebody has worked them out already
+ * @param digests the envelopes' digests, as far as they are computed already
  */
 public record DecidedBatch(long sequence, List<ByteString> envelopes, List<Digest> digests) {
     public DecidedBatch {

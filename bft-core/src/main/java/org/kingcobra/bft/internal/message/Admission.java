@@ -21,7 +21,7 @@ public record Admission(Outcome outcome, String reason, List<ByteString> displac
     public enum Outcome {
         /** The envelope is pending. */
         TAKEN,
-        /** The envelope was pending already, or its answer is on its way. */
+        /** The envelope was pending already, or its answer is in flight. */
         KNOWN,
         /** The group is overloaded: the client should send it again later, and less often. */
         BUSY,

@@ -14,7 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** The threads of one or more {@link Transport}s. What may block runs beside the event loop. */
+/** The threads of one or more {@link Transport}s. Tasks that may block run outside the event loop. */
 public final class NetworkThreads implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 

@@ -87,7 +87,7 @@ public final class BackupProvider implements Backups.Provider {
                 "expected options without a genesis and an authority: a recovered group gets a new genesis");
         Path folder = options.folder().get().path();
         requireNew(folder, from);
-        StoredGroup stored = new StoredGroup(from, GroupFolder.recordAround(from), Optional.empty());
+        StoredGroup stored = new StoredGroup(from, GroupFolder.enclosingRecord(from), Optional.empty());
         if (stored.group().chain().newest().authority().isPresent()) {
             throw new IOException(
                     "the group in " + from
@@ -109,7 +109,7 @@ public final class BackupProvider implements Backups.Provider {
         requireNew(target.folder(), from);
         StoredGroup stored = new StoredGroup(
                 from,
-                known.config().map(GroupRecord::of).or(() -> GroupFolder.recordAround(from)),
+                known.config().map(GroupRecord::of).or(() -> GroupFolder.enclosingRecord(from)),
                 known.config().flatMap(GroupConfig::history));
         StoredGroup.Restored old = restore(stored, mounts);
         Optional<Authority> kept = authority(stored, old, known);

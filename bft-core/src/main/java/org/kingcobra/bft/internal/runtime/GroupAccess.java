@@ -85,7 +85,7 @@ public interface GroupAccess {
 
     void detach(GroupClient client);
 
-    /** What replicas have proved of each other. */
+    /** The proofs that replicas have reported against each other. */
     List<ReplicaFault> reported();
 
     /** Receives a replica's signed answers. It is called on the replica's thread, and must not block. */

@@ -145,7 +145,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     }
 
     /** The record of the embedded group whose folder this is or lies in, if its files {@code genesis} and {@code rules} are intact. */
-    public static Optional<GroupRecord> recordAround(Path path) {
+    public static Optional<GroupRecord> enclosingRecord(Path path) {
         Path folder = Files.exists(path.resolve(GENESIS)) ? path : path.resolve("..");
         try {
             Genesis genesis = readGenesis(folder);

@@ -68,7 +68,10 @@ public record HeapShares(long heapBytes, int replicas) {
         return heapBytes / 32 / Math.max(1, clients);
     }
 
-    /** Events that wait for a listener, and as much for events that wait for further copies, of one subscription of so many. */
+    /**
+     * The bytes for one subscription's undelivered events, given the number of subscriptions. Events that wait for
+     * further copies get as much again.
+     */
     public long events(int subscriptions) {
         return heapBytes / 32 / Math.max(1, subscriptions);
     }

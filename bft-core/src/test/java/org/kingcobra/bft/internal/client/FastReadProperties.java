@@ -64,21 +64,21 @@ class FastReadProperties {
             @ForAll @IntRange(min = 4, max = 10) int n,
             @ForAll @LongRange(min = 1, max = 5) long decided,
             @ForAll @Size(10) List<@LongRange(max = 6) Long> behind,
-            @ForAll @Size(10) List<@LongRange(max = 9) Long> lies,
+            @ForAll @Size(10) List<@LongRange(max = 9) Long> falsehoods,
             @ForAll @Size(max = 20) List<@IntRange(max = 9) Integer> order) {
         GroupSize size = new GroupSize(n);
         FastRead read = new FastRead(size, 0);
         // The first f replicas are faulty. Together with them, a bare quorum has voted for the decision.
         for (int asked : order) {
             int replica = asked % n;
-            boolean lie = replica < size.f();
+            boolean falsehood = replica < size.f();
             boolean voted = replica < size.quorum();
             long executed = Math.max(0, decided - behind.get(replica));
             long accepted = voted ? decided : executed;
-            long told = lies.get(replica);
+            long told = falsehoods.get(replica);
             read.add(
                     replica,
-                    lie
+                    falsehood
                             ? ReadResponse.of(new ReadMark(0, told % 3, told), value(told / 2))
                             : answer(accepted, executed));
         }
@@ -87,11 +87,11 @@ class FastReadProperties {
 
     @Property(tries = 500)
     void allCorrectReplicasThatCaughtUpAreEnough(
-            @ForAll @IntRange(min = 1, max = 10) int n, @ForAll @LongRange(min = 0, max = 100) long lie) {
+            @ForAll @IntRange(min = 1, max = 10) int n, @ForAll @LongRange(min = 0, max = 100) long falsehood) {
         GroupSize size = new GroupSize(n);
         FastRead read = new FastRead(size, 0);
         for (int replica = n - 1; replica >= 0; replica--) {
-            read.add(replica, replica < size.f() ? answer(lie, lie) : answer(10, 10));
+            read.add(replica, replica < size.f() ? answer(falsehood, falsehood) : answer(10, 10));
         }
         assertEquals(Optional.of(value(10)), read.result());
     }

@@ -24,7 +24,7 @@ import org.kingcobra.bft.membership.Configuration;
 
 class ReplyCollectorTest {
     private static final ByteString TRUTH = ByteString.copyFromUtf8("truth");
-    private static final ByteString LIE = ByteString.copyFromUtf8("lie");
+    private static final ByteString FALSE_RESULT = ByteString.copyFromUtf8("lie");
 
     private final ReplyCollector replies = ReplyCollector.ofReplies(
             () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
@@ -71,17 +71,17 @@ class ReplyCollectorTest {
 
     @Test
     void oneReplicaCountsOnceHoweverOftenItAnswers() {
-        assertFalse(replies.add(0, signed(0, 1, LIE)));
-        assertFalse(replies.add(0, signed(0, 1, LIE)));
-        assertFalse(replies.add(0, signed(0, 2, LIE)));
+        assertFalse(replies.add(0, signed(0, 1, FALSE_RESULT)));
+        assertFalse(replies.add(0, signed(0, 1, FALSE_RESULT)));
+        assertFalse(replies.add(0, signed(0, 2, FALSE_RESULT)));
         assertEquals(Optional.empty(), replies.accepted());
     }
 
     @Test
     void aReplicaCannotSpeakForAnother() {
-        assertFalse(replies.add(0, signed(0, 1, LIE)));
-        assertFalse(replies.add(1, signed(0, 1, LIE)));
-        assertFalse(replies.add(1, forged(1, 1, LIE)));
+        assertFalse(replies.add(0, signed(0, 1, FALSE_RESULT)));
+        assertFalse(replies.add(1, signed(0, 1, FALSE_RESULT)));
+        assertFalse(replies.add(1, forged(1, 1, FALSE_RESULT)));
         assertEquals(Optional.empty(), replies.accepted());
     }
 
@@ -101,8 +101,8 @@ class ReplyCollectorTest {
 
     @Test
     void aFalseAnswerIsFoundAlthoughItsSenderFirstSentItUnsigned() {
-        replies.add(3, forged(3, 1, LIE));
-        replies.add(3, signed(3, 1, LIE));
+        replies.add(3, forged(3, 1, FALSE_RESULT));
+        replies.add(3, signed(3, 1, FALSE_RESULT));
         replies.add(0, signed(0, 1, TRUTH));
         replies.add(1, signed(1, 1, TRUTH));
         assertEquals(
@@ -128,7 +128,7 @@ class ReplyCollectorTest {
 
     @Test
     void aReplicaThatFPlusOneContradictAtTheSameSequenceIsNamedOnceWithWhatItSigned() {
-        SignedReply evidence = signed(3, 1, LIE);
+        SignedReply evidence = signed(3, 1, FALSE_RESULT);
         replies.add(3, evidence);
         List<SignedReply> others = List.of(signed(0, 1, TRUTH), signed(1, 1, TRUTH));
         replies.add(0, others.get(0));
@@ -143,17 +143,17 @@ class ReplyCollectorTest {
     }
 
     @Test
-    void aLateLieIsNamedToo() {
+    void aLateFalseAnswerIsNamedToo() {
         replies.add(0, signed(0, 1, TRUTH));
         replies.add(1, signed(1, 1, TRUTH));
         assertEquals(List.of(), replies.contradictions());
-        replies.add(2, signed(2, 1, LIE));
+        replies.add(2, signed(2, 1, FALSE_RESULT));
         assertEquals(2, replies.contradictions().get(0).refuted().replica());
     }
 
     @Test
     void aForgedFalseAnswerConvictsNobody() {
-        replies.add(3, forged(3, 1, LIE));
+        replies.add(3, forged(3, 1, FALSE_RESULT));
         replies.add(0, signed(0, 1, TRUTH));
         replies.add(1, signed(1, 1, TRUTH));
         assertEquals(List.of(), replies.contradictions());
@@ -164,7 +164,7 @@ class ReplyCollectorTest {
         for (long invented : List.of(2L, 9L)) {
             ReplyCollector collector = ReplyCollector.ofReplies(
                     () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
-            collector.add(3, signed(3, invented, LIE));
+            collector.add(3, signed(3, invented, FALSE_RESULT));
             collector.add(0, signed(0, 5, TRUTH));
             collector.add(1, signed(1, 5, TRUTH));
             Contradictions.Found found = collector.contradictions().get(0);
@@ -178,21 +178,22 @@ class ReplyCollectorTest {
     void aReplicaThatMissedAPartialAnswerIsNotAccusedForALaterOne() {
         Reply first = Reply.done("first");
         Reply second = Reply.done("second");
-        ByteString noRoom = answer(first, Reply.refused(CoreStatus.AHEAD));
+        ByteString notFitting = answer(first, Reply.refused(CoreStatus.AHEAD));
         ByteString whole = answer(first, second);
         ByteString forgotten = answer(Reply.ended(CoreStatus.RESULT_FORGOTTEN, ByteString.EMPTY), second);
         ByteString expired = answer(Reply.refused(CoreStatus.EXPIRED), second);
-        ByteString lie = answer(Reply.done("false"), second);
-        for (ByteString accepted : List.of(noRoom, whole, forgotten, expired)) {
-            for (ByteString told : List.of(noRoom, whole, forgotten, expired, lie)) {
+        ByteString falseAnswer = answer(Reply.done("false"), second);
+        for (ByteString accepted : List.of(notFitting, whole, forgotten, expired)) {
+            for (ByteString told : List.of(notFitting, whole, forgotten, expired, falseAnswer)) {
                 for (long elsewhere : List.of(2L, 9L)) {
                     ReplyCollector collector = ReplyCollector.ofReplies(
                             () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
                     collector.add(3, signed(3, elsewhere, told));
                     collector.add(0, signed(0, 5, accepted));
                     collector.add(1, signed(1, 5, accepted));
-                    boolean isLie = told.equals(lie) && (accepted.equals(noRoom) || accepted.equals(whole));
-                    assertEquals(isLie ? 1 : 0, collector.contradictions().size());
+                    boolean isFalse =
+                            told.equals(falseAnswer) && (accepted.equals(notFitting) || accepted.equals(whole));
+                    assertEquals(isFalse ? 1 : 0, collector.contradictions().size());
                 }
             }
         }
@@ -204,7 +205,7 @@ class ReplyCollectorTest {
 
     @Test
     void aForgedAnswerAtAnotherSequenceAccusesNobody() {
-        replies.add(3, forged(3, 2, LIE));
+        replies.add(3, forged(3, 2, FALSE_RESULT));
         replies.add(0, signed(0, 1, TRUTH));
         replies.add(1, signed(1, 1, TRUTH));
         assertEquals(List.of(), replies.contradictions());
@@ -213,7 +214,7 @@ class ReplyCollectorTest {
     @Test
     void aReplicaAheadOfTheOthersIsNotAccusedOfTheSecondOrderingThatTheyHaveNotReached() {
         replies.add(0, signed(0, 1, TRUTH));
-        replies.add(0, signed(0, 7, LIE));
+        replies.add(0, signed(0, 7, FALSE_RESULT));
         replies.add(1, signed(1, 1, TRUTH));
         replies.add(2, signed(2, 1, TRUTH));
         assertEquals(List.of(), replies.contradictions());
@@ -222,18 +223,18 @@ class ReplyCollectorTest {
     @Test
     void aLaggingReplicaIsNotAccusedOfTheFirstOrderingThatAllHaveReported() {
         for (int replica : List.of(0, 1)) {
-            replies.add(replica, signed(replica, 1, LIE));
+            replies.add(replica, signed(replica, 1, FALSE_RESULT));
             replies.add(replica, signed(replica, 7, TRUTH));
         }
-        replies.add(3, signed(3, 1, LIE));
+        replies.add(3, signed(3, 1, FALSE_RESULT));
         assertEquals(List.of(), replies.contradictions());
     }
 
     @Test
     void twoAnswersFromOneBatchAreNoContradiction() {
-        replies.add(0, signed(0, 1, 0, TRUTH, LIE));
-        replies.add(1, signed(1, 1, 0, TRUTH, LIE));
-        replies.add(2, signed(2, 1, 1, TRUTH, LIE));
+        replies.add(0, signed(0, 1, 0, TRUTH, FALSE_RESULT));
+        replies.add(1, signed(1, 1, 0, TRUTH, FALSE_RESULT));
+        replies.add(2, signed(2, 1, 1, TRUTH, FALSE_RESULT));
         assertEquals(List.of(), replies.contradictions());
     }
 
@@ -272,20 +273,21 @@ class ReplyCollectorTest {
      */
     @Test
     void onlyTheLastAnswersCountIfAReplicaKeepsChangingThem() {
-        replies.add(0, signed(0, 1, LIE));
+        replies.add(0, signed(0, 1, FALSE_RESULT));
         for (int i = 1; i < ReceivedAnswers.ANSWERS_PER_REPLICA_MAX; i++) {
             replies.add(0, signed(0, i, ByteString.copyFromUtf8("answer " + i)));
         }
         replies.add(0, signed(0, 9, TRUTH));
-        assertFalse(replies.add(1, signed(1, 1, LIE)), "the first answer is forgotten");
+        assertFalse(replies.add(1, signed(1, 1, FALSE_RESULT)), "the first answer is forgotten");
         assertTrue(replies.add(1, signed(1, 9, TRUTH)));
     }
 
     @Test
     void aReplicaWithAPartialAnswerIsStillAwaited() {
-        Reply noRoom = Reply.refused(CoreStatus.AHEAD);
+        Reply notFitting = Reply.refused(CoreStatus.AHEAD);
         for (int replica = 0; replica < 4; replica++) {
-            ByteString partly = Replies.reply(Identities.generate().id(), 1, Reply.done("answer " + replica), noRoom);
+            ByteString partly =
+                    Replies.reply(Identities.generate().id(), 1, Reply.done("answer " + replica), notFitting);
             replies.add(replica, signed(replica, 1, partly));
         }
         assertFalse(replies.isHopeless());

@@ -62,12 +62,12 @@ abstract class CallersContract extends FaultyReplicaContract {
         }
 
         void awaitWaiting() {
-            Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> getState() == State.WAITING);
+            Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> getState() == State.WAITING);
         }
 
         <T extends Throwable> T interrupted(Class<T> expected) throws InterruptedException {
             interrupt();
-            join(ContractGroup.PATIENCE.toMillis());
+            join(ContractGroup.TIMEOUT.toMillis());
             assertTrue(stillInterrupted.get());
             return assertInstanceOf(expected, told.get());
         }

@@ -27,7 +27,7 @@ import org.kingcobra.bft.model.Identity;
 
 /** A group under the contract, with the raw access that attackers have. */
 public final class ContractGroup implements AutoCloseable {
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
     static final Duration RETRY = Duration.ofMillis(200);
 
     /** One replica's answer. */
@@ -82,7 +82,7 @@ public final class ContractGroup implements AutoCloseable {
     /** Waits until all running replicas have executed the same batches, and returns their statuses. */
     public List<ReplicaStatus> settled() {
         List<ReplicaStatus> last = new ArrayList<>();
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
             List<ReplicaStatus> now = running().stream().map(group::status).toList();
             boolean settled =
                     now.stream().map(ReplicaStatus::sequence).distinct().count() == 1;
@@ -116,7 +116,7 @@ public final class ContractGroup implements AutoCloseable {
     }
 
     public static void awaitAll(List<CompletableFuture<Reply>> replies) {
-        Awaitility.await().atMost(PATIENCE).until(() -> replies.stream().allMatch(CompletableFuture::isDone));
+        Awaitility.await().atMost(TIMEOUT).until(() -> replies.stream().allMatch(CompletableFuture::isDone));
     }
 
     @Override

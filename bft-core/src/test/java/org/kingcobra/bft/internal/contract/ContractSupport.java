@@ -117,7 +117,7 @@ public abstract class ContractSupport {
     static void retryUntilHeard(ContractGroup contract, ByteString envelope, List<Heard> heard, int after) {
         int responsive = contract.group.size().responsive();
         Awaitility.await()
-                .atMost(ContractGroup.PATIENCE)
+                .atMost(ContractGroup.TIMEOUT)
                 .pollInterval(ContractGroup.RETRY)
                 .until(() -> {
                     contract.submitToAll(envelope);
@@ -144,7 +144,7 @@ public abstract class ContractSupport {
 
     public static void assertNoThreadBeside(List<Thread> before) {
         Awaitility.await()
-                .atMost(ContractGroup.PATIENCE)
+                .atMost(ContractGroup.TIMEOUT)
                 .untilAsserted(() -> assertEquals(
                         List.of(),
                         threads().stream()

@@ -40,15 +40,15 @@ public final class FalseAnswers {
     }
 
     /** Replaces the leaf of every reply. */
-    static FaultyAnswers inEveryReply(int faulty, UnaryOperator<ByteString> lie) {
-        return (replica, leaf) -> replica == faulty && parse(leaf).hasReply() ? lie.apply(leaf) : leaf;
+    static FaultyAnswers inEveryReply(int faulty, UnaryOperator<ByteString> falsehood) {
+        return (replica, leaf) -> replica == faulty && parse(leaf).hasReply() ? falsehood.apply(leaf) : leaf;
     }
 
     /** Changes every reply. */
-    static FaultyAnswers about(int faulty, Consumer<EnvelopeReply.Builder> lie) {
+    static FaultyAnswers about(int faulty, Consumer<EnvelopeReply.Builder> falsehood) {
         return inEveryReply(faulty, leaf -> {
             Leaf.Builder told = parse(leaf);
-            lie.accept(told.getReplyBuilder());
+            falsehood.accept(told.getReplyBuilder());
             return told.build().toByteString();
         });
     }

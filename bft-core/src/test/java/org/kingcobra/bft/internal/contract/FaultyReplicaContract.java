@@ -40,7 +40,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
             }
             assertEquals("0", reply.text());
             Awaitility.await()
-                    .atMost(ContractGroup.PATIENCE)
+                    .atMost(ContractGroup.TIMEOUT)
                     .until(() -> !client.faults().isEmpty());
             ReplicaFault fault = client.faults().get(0);
             assertEquals(faulty, fault.replica());
@@ -71,7 +71,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
         ByteString stranger = Identities.generate().id().key();
         OperationResult again =
                 OperationResult.newBuilder().setStatus(CoreStatus.AHEAD.code()).build();
-        Map<String, FaultyAnswers> lies = Map.of(
+        Map<String, FaultyAnswers> falsehoods = Map.of(
                 "no answer", FalseAnswers.inEveryReply(faulty, leaf -> ByteString.copyFromUtf8("no answer")),
                 "an empty answer", FalseAnswers.inEveryReply(faulty, leaf -> ByteString.EMPTY),
                 "an answer to a stranger", FalseAnswers.about(faulty, reply -> reply.setClient(stranger)),
@@ -84,22 +84,22 @@ abstract class FaultyReplicaContract extends ContractSupport {
                 "a batch that cannot be", FalseAnswers.ofABatchThatCannotBe(faulty));
         AtomicReference<FaultyAnswers> now = new AtomicReference<>((replica, leaf) -> leaf);
         try (ContractGroup contract = start(engine(), FalseAnswers.changing(now::get))) {
-            lies.forEach((lie, misbehaviour) -> {
+            falsehoods.forEach((falsehood, misbehaviour) -> {
                 now.set(misbehaviour);
                 if (replicas() > 1) { // Otherwise no replica answers.
-                    assertIsNamed(contract, faulty, lie);
+                    assertIsNamed(contract, faulty, falsehood);
                 }
             });
         }
     }
 
-    private static void assertIsNamed(ContractGroup contract, int faulty, String lie) {
+    private static void assertIsNamed(ContractGroup contract, int faulty, String falsehood) {
         try (Client client = contract.client()) {
-            Awaitility.await(lie).atMost(ContractGroup.PATIENCE).until(() -> {
+            Awaitility.await(falsehood).atMost(ContractGroup.TIMEOUT).until(() -> {
                 client.execute(Chronicle.TAG, Chronicle.line("truth"));
                 return !client.faults().isEmpty();
             });
-            assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), lie);
+            assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), falsehood);
         }
     }
 
@@ -115,7 +115,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
             assertEquals(
                     "0", client.execute(Chronicle.TAG, Chronicle.line("truth")).text());
             Awaitility.await()
-                    .atMost(ContractGroup.PATIENCE)
+                    .atMost(ContractGroup.TIMEOUT)
                     .until(() -> !client.faults().isEmpty());
             ReplicaFault fault = client.faults().get(0);
             assertEquals(faulty, fault.replica());

@@ -128,7 +128,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
         crashUnderLoad(replicas() - 1);
     }
 
-    /** Guarantee: one crash. Without it, a client is told that the outcome is indeterminate. */
+    /** Guarantee: one crash. Without it, a client learns that the outcome is indeterminate. */
     private void crashUnderLoad(int replica) {
         ClientOptions client = IMPATIENT.withEnvelopes(2, 4);
         try (ContractGroup contract = start(engine().withClient(client))) {
@@ -141,7 +141,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             }
             List<CompletableFuture<Reply>> before = load(contract, 2);
             Awaitility.await()
-                    .atMost(ContractGroup.PATIENCE)
+                    .atMost(ContractGroup.TIMEOUT)
                     .until(() -> before.stream().anyMatch(CompletableFuture::isDone));
             contract.crash(replica);
             List<CompletableFuture<Reply>> after = load(contract, 2);
@@ -169,7 +169,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             assertThrows(GroupStoppedException.class, () -> contract.client().execute(Chronicle.TAG, Chronicle.time()));
             assertThrows(GroupStoppedException.class, contract.group::syncClocks);
             Awaitility.await()
-                    .atMost(ContractGroup.PATIENCE)
+                    .atMost(ContractGroup.TIMEOUT)
                     .until(() -> stops.size() == contract.group.guarantees().crashes() + 1);
             assertEquals(
                     contract.group.guarantees().crashes() > 0, stops.stream().anyMatch(stop -> !stop.groupStopped()));
@@ -192,7 +192,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             contract.group.onStop(stop::complete);
             broken.set(true);
             CompletableFuture<Reply> reply = client.submit(Chronicle.TAG, Chronicle.line("the last one here"));
-            Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> stop.isDone() && reply.isDone());
+            Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> stop.isDone() && reply.isDone());
             assertEquals(last, stop.join().replica());
             assertTrue(stop.join().reason().contains("a test"), stop.join().reason());
             assertEquals(contract.group.guarantees().crashes() == 0, stop.join().groupStopped());
@@ -282,7 +282,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     @Tag("full")
     void startingAndClosingManyGroupsLeaksNoThread() {
         List<Thread> before = threads();
-        for (int life = 0; life < groupsToStart(); life++) {
+        for (int round = 0; round < groupsToStart(); round++) {
             try (ContractGroup contract = start();
                     Client client = contract.client()) {
                 client.execute(Chronicle.TAG, Chronicle.line("alive"));
@@ -321,7 +321,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
                 declined(contract, "with f = 0 falsified events are believed");
                 return;
             }
-            Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> heard.size() == OPERATIONS);
+            Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> heard.size() == OPERATIONS);
             for (int i = 0; i < OPERATIONS; i++) {
                 assertEquals(i + 1, heard.get(i).number());
                 assertEquals("line " + i, heard.get(i).payload().toStringUtf8());
@@ -346,7 +346,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
                 }));
             }
             telling.execute(Chronicle.TAG, Chronicle.line("tell"));
-            Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> answers.size() == 4);
+            Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> answers.size() == 4);
             subscriptions.forEach(Client.Subscription::close);
         }
     }

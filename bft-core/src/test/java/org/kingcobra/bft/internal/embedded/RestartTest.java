@@ -74,7 +74,7 @@ class RestartTest {
     /** All four take part again, so that the next one may crash. */
     private static void awaitLevel(ContractGroup contract, String during) {
         Awaitility.await(during)
-                .atMost(ContractGroup.PATIENCE)
+                .atMost(ContractGroup.TIMEOUT)
                 .until(() -> contract.running().stream()
                         .allMatch(replica -> contract.group.status(replica).ready()));
     }

@@ -53,12 +53,12 @@ class AgreedTimeProperties {
         long largestCorrect = 0;
         for (Reading reading : readings) {
             int replica = reading.replica % n;
-            boolean lies = replica < f;
-            long reported = lies
+            boolean falsehoods = replica < f;
+            long reported = falsehoods
                     ? Math.max(reading.micros, Long.MAX_VALUE - 1_000 + Math.floorMod(reading.micros, 1_000))
                     : reading.micros;
             time = time.after(replica, reported);
-            largestCorrect = lies ? largestCorrect : Math.max(largestCorrect, reported);
+            largestCorrect = falsehoods ? largestCorrect : Math.max(largestCorrect, reported);
             assertTrue(time.nowMicros() <= largestCorrect);
         }
     }

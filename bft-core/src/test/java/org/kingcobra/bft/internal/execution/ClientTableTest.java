@@ -28,7 +28,7 @@ class ClientTableTest {
         assertTrue(windows.bytes() <= BYTES_MAX);
         ClientWindow bob = windows.open(client("bob"));
         assertTrue(bob.find(2).orElseThrow().reply(2).is(CoreStatus.RESULT_FORGOTTEN));
-        assertEquals(1, bob.floor(), "what was delayed can still be executed");
+        assertEquals(1, bob.floor(), "a delayed operation can still be executed");
         ClientWindow alice = windows.open(client("alice"));
         assertEquals(4_000, alice.find(1).orElseThrow().reply(1).result().size());
     }

@@ -132,9 +132,9 @@ class ConvictionsTest {
     @Test
     void aFalseReplyConvictsItsSignerOnceAndTheRecordSurvivesAStateTransfer() throws MalformedStateException {
         group.idle(2);
-        SignedReply lie = falseReply(3, 2);
+        SignedReply falsehood = falseReply(3, 2);
         group.transferState();
-        accuse(lie).orThrow();
+        accuse(falsehood).orThrow();
         group.transferState();
         assertRefused("convicted already", accuse(falseReply(3, 1)));
 
@@ -149,7 +149,7 @@ class ConvictionsTest {
                         conviction.accuser(),
                         conviction.sequence()));
         assertEquals(
-                lie.toByteString(),
+                falsehood.toByteString(),
                 group.executor.read(0, AuthorityCommands.evidenceOf(1)).result());
         assertEquals(List.of(3), group.executor.faultRecord().convictedVoters());
     }

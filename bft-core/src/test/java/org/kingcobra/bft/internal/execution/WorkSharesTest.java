@@ -102,7 +102,7 @@ class WorkSharesTest {
     }
 
     @Test
-    void aCommandThatNoBatchCanAffordIsRefusedForGood() {
+    void aCommandThatNoBatchCanAffordIsRefusedPermanently() {
         assertTrue(harness.order(envelope(ALICE, 1, MORE_THAN_A_SHARE)).get(0).is(CoreStatus.TOO_MUCH_WORK));
         assertEquals("1", harness.execute(BOB, 1, ByteString.copyFromUtf8("0")).text());
     }

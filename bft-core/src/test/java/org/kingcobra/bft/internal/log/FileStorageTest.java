@@ -195,7 +195,7 @@ class FileStorageTest {
     }
 
     @Test
-    void aLargeFileIsFreedInStepsAfterItsNameIsGoneForGood() throws IOException {
+    void aLargeFileIsFreedInStepsAfterItsNameIsDurablyDeleted() throws IOException {
         Path other = above.resolve("other");
         try (ReplicaFolder files = ReplicaFolder.open(other)) {
             ReplicaFolder.GrowingFile pages = files.file("pages-1");

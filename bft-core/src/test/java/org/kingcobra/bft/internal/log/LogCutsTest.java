@@ -62,12 +62,12 @@ class LogCutsTest extends LogScene {
     @Test
     void noSnapshotIsWrittenBeforeTheArchiveFilesThatItNames() {
         live();
-        storage.hasRoomFor(5_000);
+        storage.setFreeBytes(5_000);
         log.archive().put(Digest.ZERO, ByteString.copyFrom(new byte[6_000]));
 
         assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(10)));
         assertEquals(9, log.archive().read(Digest.ZERO, 0, 9).size());
-        storage.hasRoomFor(6_000);
+        storage.setFreeBytes(6_000);
         assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(10)));
         assertEquals(9, open().archive().read(Digest.ZERO, 0, 9).size());
     }
@@ -131,9 +131,9 @@ class LogCutsTest extends LogScene {
         assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(20)));
         syncAll();
         append(wrote(21));
-        storage.hasRoomFor(storage.read(last(LogFiles.SNAPSHOT)).size()); // a segment's first frame is longer
+        storage.setFreeBytes(storage.read(last(LogFiles.SNAPSHOT)).size()); // a segment's first frame is longer
         assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(1, 30)));
-        storage.hasRoomFor(Long.MAX_VALUE);
+        storage.setFreeBytes(Long.MAX_VALUE);
         LongStream.rangeClosed(22, 32).forEach(sequence -> append(wrote(sequence))); // in further segments
         Recovered recovered = recover();
         assertEquals(Cut.at(snapshot(10).checkpoint()), recovered.cut());
@@ -229,11 +229,11 @@ class LogCutsTest extends LogScene {
         live();
         grow(1, 40);
         assertEquals(Set.of(30L, 40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
-        storage.hasRoomFor(10);
+        storage.setFreeBytes(10);
         assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(50)));
         syncAll();
         assertEquals(Set.of(40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
-        storage.hasRoomFor(Long.MAX_VALUE);
+        storage.setFreeBytes(Long.MAX_VALUE);
         assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(50)));
         syncAll();
         assertEquals(Optional.of(snapshot(50)), recover().snapshot());
@@ -244,11 +244,11 @@ class LogCutsTest extends LogScene {
     void aRecordWithoutSpaceDeletesTheFilesBeforeTheNewestSnapshot() {
         live();
         grow(1, 45);
-        storage.hasRoomFor(10);
+        storage.setFreeBytes(10);
         assertEquals(Outcome.NO_SPACE, log.append(wrote(46)));
         syncAll();
         assertEquals(Set.of(40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
-        storage.hasRoomFor(Long.MAX_VALUE);
+        storage.setFreeBytes(Long.MAX_VALUE);
         append(wrote(46));
         syncAll();
         Recovered recovered = recover();
@@ -262,9 +262,9 @@ class LogCutsTest extends LogScene {
         live();
         grow(1, 49);
         append(wrote(50));
-        assertTrue(recover().records().contains(wrote(31)), "what leads from 30 to 40");
+        assertTrue(recover().records().contains(wrote(31)), "the decisions from 30 to 40");
         syncAll();
-        storage.hasRoomFor(10_000);
+        storage.setFreeBytes(10_000);
         ByteString large = ByteString.copyFrom(new byte[10_000]);
         assertEquals(
                 Outcome.NO_SPACE,

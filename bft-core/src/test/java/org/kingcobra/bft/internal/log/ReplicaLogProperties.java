@@ -65,9 +65,9 @@ class ReplicaLogProperties {
             @ForAll @IntRange(max = 100) int firstPercent,
             @ForAll @IntRange(max = 100) int secondPercent) {
         begin();
-        before.forEach(this::happen);
+        before.forEach(this::apply);
         crashAndCompare(firstPercent);
-        between.forEach(this::happen);
+        between.forEach(this::apply);
         crashAndCompare(secondPercent);
     }
 
@@ -77,7 +77,7 @@ class ReplicaLogProperties {
             @ForAll @IntRange(max = 100_000) int index,
             @ForAll @IntRange(max = 2) int how) {
         begin();
-        acts.forEach(this::happen);
+        acts.forEach(this::apply);
         syncAll();
         List<String> files = storage.files().stream()
                 .filter(file -> !file.startsWith(LogFiles.SNAPSHOT))
@@ -100,7 +100,7 @@ class ReplicaLogProperties {
     @Property(tries = 20)
     void anUndamagedLogIsRecoveredCompletely(@ForAll("acts") List<Act> acts) {
         begin();
-        acts.stream().filter(act -> act != Act.CHECKPOINT).forEach(this::happen);
+        acts.stream().filter(act -> act != Act.CHECKPOINT).forEach(this::apply);
         assertEquals(
                 written, ReplicaLog.open(storage, Entries.SETTINGS).recovered().records());
         assertTrue(ReplicaLog.open(storage, Entries.SETTINGS).recovered().damage() != Damage.DAMAGED);
@@ -109,7 +109,7 @@ class ReplicaLogProperties {
     @Property(tries = 200)
     void anyFilesAreRead(@ForAll("acts") List<Act> acts, @ForAll List<Byte> garbage) {
         begin();
-        acts.forEach(this::happen);
+        acts.forEach(this::apply);
         byte[] bytes = new byte[garbage.size()];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = garbage.get(i);
@@ -125,16 +125,16 @@ class ReplicaLogProperties {
         syncAll();
     }
 
-    private void happen(Act act) {
+    private void apply(Act act) {
         switch (act) {
             case APPEND -> append(Entries.wrote(++sequence));
             case STOP -> append(Entries.stopped(++sequence));
             case CHECKPOINT -> checkpoint();
             case SYNC -> sync();
             case FULL -> {
-                storage.hasRoomFor(30);
+                storage.setFreeBytes(30);
                 assertEquals(Outcome.NO_SPACE, log.append(Entries.wrote(sequence + 1)));
-                storage.hasRoomFor(Long.MAX_VALUE);
+                storage.setFreeBytes(Long.MAX_VALUE);
             }
             case FAIL -> {
                 storage.failHalfWay(true);

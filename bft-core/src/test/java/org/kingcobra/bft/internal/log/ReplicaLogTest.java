@@ -193,10 +193,10 @@ class ReplicaLogTest extends LogScene {
     void aFullDiskRefusesARecordUntilSpaceIsFree() {
         live();
         append(wrote(1));
-        storage.hasRoomFor(10);
+        storage.setFreeBytes(10);
         assertEquals(Outcome.NO_SPACE, log.append(wrote(2)));
         assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(1)));
-        storage.hasRoomFor(Long.MAX_VALUE);
+        storage.setFreeBytes(Long.MAX_VALUE);
         append(wrote(2));
         assertEquals(List.of(wrote(1), wrote(2)), recover().records());
         assertEquals(Optional.empty(), recover().snapshot());

@@ -52,7 +52,7 @@ public final class TestStorage implements Storage {
         return files.getOrDefault(file, ByteString.EMPTY);
     }
 
-    public void hasRoomFor(long bytes) {
+    public void setFreeBytes(long bytes) {
         freeBytes = bytes;
     }
 

@@ -148,7 +148,7 @@ class VoteRingTest {
         order(60);
         assertFalse(log.hasDroppedVotes());
         int before = ring().size();
-        storage.hasRoomFor(0);
+        storage.setFreeBytes(0);
         for (int attempt = 0; attempt < 10; attempt++) {
             assertEquals(Storage.Outcome.NO_SPACE, log.append(Entries.wrote(last + 1)));
             log.synced(log.beginSync());

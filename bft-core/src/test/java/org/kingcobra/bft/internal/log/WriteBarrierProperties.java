@@ -42,7 +42,7 @@ class WriteBarrierProperties {
             assertEquals(offered.subList(0, released.size()), released);
             assertAreOnDisk(released);
         }
-        storage.hasRoomFor(Long.MAX_VALUE);
+        storage.setFreeBytes(Long.MAX_VALUE);
         released.addAll(barrier.retry());
         while (barrier.needsSync()) {
             long position = barrier.beginSync();
@@ -57,9 +57,9 @@ class WriteBarrierProperties {
             case 0, 1 -> vote(barrier);
             case 2 -> offer(barrier, new Effect.Append(Entries.decided(++sequence)), deliver());
             case 3, 4 -> sync(barrier);
-            case 5 -> storage.hasRoomFor(0);
+            case 5 -> storage.setFreeBytes(0);
             default -> {
-                storage.hasRoomFor(Long.MAX_VALUE);
+                storage.setFreeBytes(Long.MAX_VALUE);
                 released.addAll(barrier.retry());
             }
         }

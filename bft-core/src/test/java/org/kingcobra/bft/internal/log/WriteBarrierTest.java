@@ -122,11 +122,11 @@ class WriteBarrierTest {
     @Test
     void aFullDiskHoldsBackAllEffectsAfterATransferredState() {
         WriteBarrier barrier = started(Durability.DURABLE);
-        storage.hasRoomFor(0);
+        storage.setFreeBytes(0);
         barrier.takeOver(STATE);
         assertTrue(barrier.isStuck());
         assertEquals(List.of(), barrier.offer(List.of(DELIVER)));
-        storage.hasRoomFor(Long.MAX_VALUE);
+        storage.setFreeBytes(Long.MAX_VALUE);
         assertEquals(List.of(), barrier.retry());
         assertFalse(barrier.isStuck());
         assertEquals(List.of(DELIVER), sync(barrier));
@@ -161,13 +161,13 @@ class WriteBarrierTest {
     @Test
     void aFullDiskHoldsBackAVoteUntilSpaceIsFree() {
         WriteBarrier barrier = started(Durability.DURABLE);
-        storage.hasRoomFor(0);
+        storage.setFreeBytes(0);
         assertEquals(List.of(), barrier.offer(List.of(WROTE, WRITE)));
         assertTrue(barrier.isStuck());
         assertEquals(List.of(), sync(barrier));
         assertEquals(List.of(), barrier.offer(List.of(DELIVER)));
         assertEquals(List.of(), barrier.retry());
-        storage.hasRoomFor(Long.MAX_VALUE);
+        storage.setFreeBytes(Long.MAX_VALUE);
         assertEquals(List.of(), barrier.retry());
         assertFalse(barrier.isStuck());
         assertEquals(List.of(WRITE, DELIVER), sync(barrier));
@@ -281,9 +281,9 @@ class WriteBarrierTest {
 
     @Test
     void aFullDiskRefusesTheFirstStartWithoutHarm() {
-        storage.hasRoomFor(0);
+        storage.setFreeBytes(0);
         start(Durability.DURABLE, Start.REFUSED);
-        storage.hasRoomFor(Long.MAX_VALUE);
+        storage.setFreeBytes(Long.MAX_VALUE);
         start(Durability.DURABLE, Start.FIRST_INCARNATION);
     }
 

@@ -192,7 +192,7 @@ class CatchingUpTest {
         node.now += SETTINGS.statusMicros();
         assertEquals(List.of("WRITE 0.4 >3", "WRITE 0.5 >3"), openVotes(node.receive(3, status(0, true, 0, 3, 0))));
         node.executesUpTo(5, STATE);
-        assertEquals(List.of(), openVotes(node.receive(2, status(0, true, 0, 5, 0))), "there was no room for the last");
+        assertEquals(List.of(), openVotes(node.receive(2, status(0, true, 0, 5, 0))), "the last one did not fit");
     }
 
     private static List<String> openVotes(List<Effect> effects) {

@@ -185,7 +185,9 @@ class LeaderChangeTest {
                 new StopDataBody(Optional.empty(), List.of(certificate(SignedKind.ACCEPT, 0, 2, ONE)), List.of());
         assertEquals(List.of(), sent(node.receive(3, new Message.StopData(stopData(3, 1, false1)))));
         assertEquals(
-                List.of(), sent(node.receive(3, new Message.StopData(good))), "who sent a false one is not read again");
+                List.of(),
+                sent(node.receive(3, new Message.StopData(good))),
+                "the sender of a false one is not read again");
         List<Effect> effects = node.receive(0, new Message.StopData(stopData(0, 1, emptyStopData())));
         assertEquals(List.of("Sync"), sent(effects));
         assertTrue(find(effects, Effect.Append.class).orElseThrow().entry() instanceof LogRecord.Led);

@@ -152,13 +152,13 @@ class RegenciesTest {
         timeout.backOff(0);
         timeout.backOff(0);
         timeout.recover(OptionalLong.of(50), 60);
-        assertEquals(4_050, timeout.startByMicros(), "what this leader found waiting waits on");
+        assertEquals(4_050, timeout.startByMicros(), "the requests that this leader found pending stay pending");
         timeout.recover(OptionalLong.of(51), 2_051);
         assertEquals(4_050, timeout.startByMicros(), "half is too little");
         timeout.recover(OptionalLong.of(51), 2_050);
         assertEquals(2_050 + 2_000, timeout.startByMicros(), "and it begins anew");
         timeout.recover(OptionalLong.of(51), 2_051);
-        assertEquals(2_050 + 2_000, timeout.startByMicros(), "what waited then waits on");
+        assertEquals(2_050 + 2_000, timeout.startByMicros(), "the requests that were pending then stay pending");
         timeout.recover(OptionalLong.empty(), 2_052);
         assertEquals(2_052 + 1_000, timeout.startByMicros());
     }

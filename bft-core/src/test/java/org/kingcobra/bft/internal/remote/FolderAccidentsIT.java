@@ -159,7 +159,7 @@ class FolderAccidentsIT {
             writing.join();
         }
 
-        private void happen() throws IOException {
+        private void apply() throws IOException {
             for (int id = 0; id < N; id++) {
                 Folders.copy(replica(id), folder.resolve("last-" + id));
             }
@@ -212,7 +212,7 @@ class FolderAccidentsIT {
         }
 
         /** A group that continues has every line that a recovery would have found. */
-        private Outcome goesOn(Client client, List<Integer> before) {
+        private Outcome continues(Client client, List<Integer> before) {
             long lines = append(client, "after");
             assertTrue(
                     lines >= Collections.max(before) && lines <= acknowledged.get(),
@@ -233,13 +233,13 @@ class FolderAccidentsIT {
                     Client client = running.client(ALICE)) {
                 load(client);
             }
-            record = GroupFolder.recordAround(group);
-            happen();
+            record = GroupFolder.enclosingRecord(group);
+            apply();
             List<Integer> before = recoverable();
             Outcome outcome;
             try (ReplicaGroup running = Replicas.embedded(N, options, Chronicle.MOUNT);
                     Client client = running.client(ALICE)) {
-                outcome = goesOn(client, before);
+                outcome = continues(client, before);
             } catch (GroupStartException e) {
                 assertTrue(String.valueOf(e.getMessage()).contains("kingcobra recover"), e::toString);
                 outcome = Outcome.REFUSED_AT_THE_START;
@@ -261,7 +261,7 @@ class FolderAccidentsIT {
                         : running.config;
             }
             record = Optional.of(GroupRecord.of(config));
-            happen();
+            apply();
             List<Integer> before = recoverable();
             Outcome outcome;
             try (LoopbackGroup running = new LoopbackGroup(config)) {
@@ -294,7 +294,7 @@ class FolderAccidentsIT {
                         > 1) {
                     end.set(Outcome.NO_QUORUM_LEFT);
                 } else if (started.stream().allMatch(server -> server.status().ready())) {
-                    end.set(goesOn(running.client(ALICE), before));
+                    end.set(continues(running.client(ALICE), before));
                 }
                 return end.get() != null;
             });

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.wire.Lane;
 
-/** A replica's thread runs the event loop, and yet the network goes on while a command holds that thread. */
+/** A replica's thread runs the event loop, and yet the network keeps working while a command holds that thread. */
 class LongCommandIT {
     private final CountDownLatch executing = new CountDownLatch(4);
     private final CountDownLatch mayEnd = new CountDownLatch(1);

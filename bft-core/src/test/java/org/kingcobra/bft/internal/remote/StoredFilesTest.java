@@ -51,7 +51,7 @@ class StoredFilesTest {
         assertEquals(
                 new ExecutionLimits(8, 28, 104_857, 1 << 27, 1 << 16),
                 GroupRecord.hostRules(
-                        GroupFolder.recordAround(folder).orElseThrow().rules()));
+                        GroupFolder.enclosingRecord(folder).orElseThrow().rules()));
     }
 
     @Test

@@ -211,16 +211,16 @@ class BootTest {
 
     @Test
     void aFullDiskDelaysAFirstStartAndAnAmnesiacStart() {
-        replica.disk.hasRoomFor(10);
+        replica.disk.setFreeBytes(10);
         assertEquals(Optional.empty(), replica.read(Durability.DURABLE));
-        replica.disk.hasRoomFor(Long.MAX_VALUE);
+        replica.disk.setFreeBytes(Long.MAX_VALUE);
         run(3);
         files(SEGMENT).forEach(replica.disk::delete);
-        replica.disk.hasRoomFor(10);
+        replica.disk.setFreeBytes(10);
         assertEquals(Optional.empty(), replica.read(Durability.DURABLE));
         assertEquals(Optional.empty(), replica.read(Durability.ASYNC));
         assertTrue(replica.read(Durability.MEMORY).isPresent(), "nothing is written");
-        replica.disk.hasRoomFor(Long.MAX_VALUE);
+        replica.disk.setFreeBytes(Long.MAX_VALUE);
         assertAmnesiac(startAgain());
     }
 
@@ -296,7 +296,7 @@ class BootTest {
     }
 
     @Test
-    void theFilesOfAnotherOwnerAreSetAsideForGood() {
+    void theFilesOfAnotherOwnerAreSetAsidePermanently() {
         run(11);
         Set<String> before = replica.disk.files();
         ReplicaLog.LogSettings other = new ReplicaLog.LogSettings(ByteString.copyFromUtf8("another"), 7, 1 << 20);

@@ -357,7 +357,7 @@ final class InMemoryGroup {
 
         @Override
         public void report(Evidence evidence) {
-            throw new AssertionError("nobody lies here: " + evidence);
+            throw new AssertionError("no replica is faulty here: " + evidence);
         }
 
         @Override

@@ -78,12 +78,12 @@ class ReplicaNodeTest {
         startAll();
         fourth.isCutOff = true;
         group.ask(30);
-        fourth.disk.hasRoomFor(0);
+        fourth.disk.setFreeBytes(0);
         fourth.isCutOff = false;
         group.pass(SECOND_MICROS);
         assertTrue(fourth.restored.contains(28L), fourth.restored::toString);
         assertTrue(fourth.node().order().isEmpty());
-        fourth.disk.hasRoomFor(Long.MAX_VALUE);
+        fourth.disk.setFreeBytes(Long.MAX_VALUE);
         group.pass(SECOND_MICROS);
         fourth.isCutOff = true;
         fourth.crash(0);
@@ -160,7 +160,7 @@ class ReplicaNodeTest {
     void aFullDiskStopsEverythingButTheNextTry() {
         startAll();
         group.ask(2);
-        fourth.disk.hasRoomFor(0);
+        fourth.disk.setFreeBytes(0);
         group.ask(3);
         assertEquals(2, fourth.sequence());
         long retry = fourth.node().nextWakeMicros();
@@ -171,7 +171,7 @@ class ReplicaNodeTest {
         fourth.node().submit(ByteString.EMPTY, group.nowMicros());
         group.pass(SECOND_MICROS);
         assertEquals(List.of(), fourth.sent);
-        fourth.disk.hasRoomFor(Long.MAX_VALUE);
+        fourth.disk.setFreeBytes(Long.MAX_VALUE);
         group.pass(SECOND_MICROS);
         group.ask(1);
         assertAllAreEqual();

@@ -76,14 +76,14 @@ class GroupClientFaultsTest {
 
     @Test
     void theFaultsOfOneReplicaAreBoundedAndDoNotCrowdOutThoseOfAnother() {
-        int lies = FaultLog.FAULTS_OF_A_KIND_MAX + 1;
-        for (int i = 1; i <= lies; i++) {
+        int falseAnswers = FaultLog.FAULTS_OF_A_KIND_MAX + 1;
+        for (int i = 1; i <= falseAnswers; i++) {
             CompletableFuture<Reply> reply = client.submit(1, ByteString.EMPTY);
-            int liar = i == lies ? 3 : 0;
+            int faulty = i == falseAnswers ? 3 : 0;
             long number = group.envelopes()
                     .get(group.submitted.size() - 1)
                     .firstOperation(); // An accusation takes a number too.
-            client.receive(liar, Replies.signed(liar, i, Replies.reply(ALICE.id(), number, "lie")));
+            client.receive(faulty, Replies.signed(faulty, i, Replies.reply(ALICE.id(), number, "lie")));
             client.receive(1, Replies.signed(1, i, Replies.reply(ALICE.id(), number, "truth")));
             client.receive(2, Replies.signed(2, i, Replies.reply(ALICE.id(), number, "truth")));
             assertEquals("truth", reply.join().text());
@@ -91,7 +91,7 @@ class GroupClientFaultsTest {
         assertEquals(
                 1,
                 client.faults().stream().filter(fault -> fault.replica() == 3).count());
-        assertEquals(lies, client.faults().size());
+        assertEquals(falseAnswers, client.faults().size());
         assertEquals(2, accusations(), "one for each key");
     }
 }

@@ -25,8 +25,8 @@ import org.kingcobra.bft.model.Identity;
 class MemoryBudgetTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
     private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[1_000]);
-    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withEnvelopes(1, 1);
-    private static final ClientOptions HASTY = PATIENT.withTimeouts(1, 1);
+    private static final ClientOptions LONG_TIMEOUT = ClientOptions.DEFAULT.withEnvelopes(1, 1);
+    private static final ClientOptions HASTY = LONG_TIMEOUT.withTimeouts(1, 1);
 
     private final FakeGroup group = new FakeGroup();
     private final MemoryBudget budget = new MemoryBudget(3_000); // The budget holds two of them.
@@ -43,7 +43,7 @@ class MemoryBudgetTest {
 
     @Test
     void aCallerThatExceedsTheBudgetContinuesAfterAnAnswer() throws InterruptedException {
-        GroupClient client = client(PATIENT);
+        GroupClient client = client(LONG_TIMEOUT);
         List<CompletableFuture<Reply>> replies = new CopyOnWriteArrayList<>();
         Thread producer = new Thread(() -> {
             for (int i = 0; i < 4; i++) {
@@ -78,7 +78,7 @@ class MemoryBudgetTest {
 
     @Test
     void aCallerInterruptedWhileItWaitsForTheBudgetLearnsThatNothingWasSent() {
-        Client client = client(PATIENT);
+        Client client = client(LONG_TIMEOUT);
         List<CompletableFuture<Reply>> sent = List.of(client.submit(1, PAYLOAD), client.submit(1, PAYLOAD));
         Thread.currentThread().interrupt();
         assertThrows(NotSentException.class, () -> client.submit(1, PAYLOAD));

@@ -71,7 +71,7 @@ class OverloadedGroupTest {
         try (ContractGroup contract = new ContractGroup(4, options, this::holding);
                 Client client = contract.client()) {
             hold(true);
-            Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> {
+            Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> {
                 for (int i = 0; i < 50; i++) {
                     replies.add(client.submit(Chronicle.TAG, Chronicle.line("line " + replies.size())));
                 }
@@ -91,7 +91,7 @@ class OverloadedGroupTest {
             ByteString junk = ByteString.copyFrom(new byte[1 << 19]);
             long copies = HeapShares.ofThisMachine(1).verified() / junk.size();
             contract.group.inspect(0, Chronicle.class, whileTheReplicaWaits -> {
-                Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> {
+                Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> {
                     LongStream.rangeClosed(0, copies).forEach(copy -> contract.submitToAll(junk));
                     var unused = client.submit(Chronicle.TAG, junk);
                     return client.isGroupOverloaded();

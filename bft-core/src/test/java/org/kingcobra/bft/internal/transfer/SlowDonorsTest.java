@@ -31,7 +31,7 @@ class SlowDonorsTest {
     private long nowMicros = 1;
     private long delayMicros = 10;
     private long letters;
-    private long surveys;
+    private long polls;
     private IntPredicate isMute = replicaId -> false;
     private IntToLongFunction extraMicros = replicaId -> 0;
 
@@ -69,7 +69,7 @@ class SlowDonorsTest {
     private void perform(int replicaId, List<TransferEffect> effects) {
         for (TransferEffect effect : effects) {
             if (effect instanceof TransferEffect.Send send) {
-                surveys += send.to() == 0 && send.message() instanceof AskCheckpoint ? 1 : 0;
+                polls += send.to() == 0 && send.message() instanceof AskCheckpoint ? 1 : 0;
                 boolean isLost =
                         isMute.test(replicaId) && !(send.message() instanceof TransferMessage.NewestCheckpoint);
                 if (!isLost) {
@@ -93,7 +93,7 @@ class SlowDonorsTest {
         assertEquals(
                 Optional.of(LARGE.state()),
                 installed.map(install -> install.state().state()));
-        assertEquals(1, surveys, "the other donor is as good as before");
+        assertEquals(1, polls, "the other donor is as good as before");
     }
 
     @Test

@@ -235,7 +235,7 @@ class StateTransferTest extends FetchingReplica {
         later();
         assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), sendsManifest(0, NEW));
         assertEquals(List.of(), sendsManifest(1, NEW), "once");
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), later(), "who was late is asked for one");
+        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), later(), "a donor that was late is asked for one");
         assertEquals(List.of(chunk(1, NEW, 2)), sendsChunk(2, NEW, 0));
         assertEquals(List.of(), sendsChunk(1, NEW, 0), "once");
     }

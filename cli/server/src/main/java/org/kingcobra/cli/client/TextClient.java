@@ -65,7 +65,7 @@ final class TextClient {
         interpreter = new Interpreter(client, identity, names, clockMillis);
     }
 
-    /** Completes when a command finds that the client has ended for good. */
+    /** Completes when a command finds that the client has ended permanently. */
     CompletableFuture<ClientException> ended() {
         return ended;
     }
@@ -147,7 +147,7 @@ final class TextClient {
         }
     }
 
-    /** The cause of a failed call. If the client has ended for good, this completes {@link #ended}. */
+    /** The cause of a failed call. If the client has ended permanently, this completes {@link #ended}. */
     Throwable causeOf(RuntimeException failure) {
         Throwable cause = failure instanceof CompletionException ? requireNonNull(failure.getCause()) : failure;
         if (cause instanceof GroupStoppedException || cause instanceof GroupClosedException) {

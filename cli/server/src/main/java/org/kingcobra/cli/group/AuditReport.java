@@ -65,13 +65,13 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
     }
 
     private List<String> describe(FaultyVoter faulty) {
-        String deed = faulty.fault().kind() == ReplicaFault.Kind.HID_A_LOCK
+        String action = faulty.fault().kind() == ReplicaFault.Kind.HID_A_LOCK
                 ? "it accepted batch " + faulty.sequence() + " in regency " + faulty.regency()
                         + ", and denied that in a later leader change."
                 : "it signed two different votes for batch " + faulty.sequence() + " in regency " + faulty.regency()
                         + ".";
         String line = "Replica " + faulty.fault().replica() + " (key "
-                + faulty.key().abbreviated() + ") is proven FAULTY: " + deed;
+                + faulty.key().abbreviated() + ") is proven FAULTY: " + action;
         return proofs.containsKey(faulty.key()) ? List.of(line, "  proof: " + proofs.get(faulty.key())) : List.of(line);
     }
 

@@ -264,11 +264,11 @@ public final class ReconfigureCommand implements Callable<Integer> {
     /** Refuses an address that is malformed or another replica's. */
     private String free(int id, String address) throws UsageException {
         GroupConfig config = group.load();
-        Map<Integer, Address> seated = Maps.filterKeys(
+        Map<Integer, Address> members = Maps.filterKeys(
                 config.addresses(),
                 replicaId -> config.chain().newest().holder(replicaId).isPresent());
         var unused =
-                GroupFileOptions.checked(() -> config.withAddresses(seated).withAddress(id, Address.parse(address)));
+                GroupFileOptions.checked(() -> config.withAddresses(members).withAddress(id, Address.parse(address)));
         return address;
     }
 

@@ -41,7 +41,7 @@ import org.kingcobra.server.KingCobra;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("nightly")
 class RecoveryIT {
-    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
+    private static final ClientOptions LONG_TIMEOUT = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
 
     private final Path folder;
     private final List<Process> processes = new ArrayList<>();
@@ -97,7 +97,7 @@ class RecoveryIT {
         ClientId alice = old.identity("alice").id();
         AtomicLong acknowledged = new AtomicLong();
         long beforeBackup;
-        try (Client mint = Clients.connect(old, old.identity("mint"), PATIENT)) {
+        try (Client mint = Clients.connect(old, old.identity("mint"), LONG_TIMEOUT)) {
             MacClient ledger = new MacClient(mint);
             ledger.mint(1, 1, old.identity("bob").id()).join().orThrow();
             run(0, "client", "--config", file("old/group.yaml"), "--as", "bob", "send", "1", "gateway");
@@ -155,7 +155,7 @@ class RecoveryIT {
                 said.contains("recovered batch") && said.contains("is lost") && said.contains("must stay stopped"),
                 said);
         GroupConfig config = start(name, 3);
-        try (Client alice = Clients.connect(config, config.identity("alice"), PATIENT)) {
+        try (Client alice = Clients.connect(config, config.identity("alice"), LONG_TIMEOUT)) {
             MacClient ledger = new MacClient(alice);
             assertTrue(ledger.balance(alice.id()).join().orThrow() >= aliceAtLeast);
             TrailProof proof = ledger.trailProof(new CoinId(1), 0).join().orThrow();

@@ -31,7 +31,7 @@ public final class Table implements Closeable {
 
     private static final int NAMES_SHOWN = 4;
     private static final int NAMES_LISTED = 24;
-    private static final int LINES_BETWEEN_LOOKS = 1_000;
+    private static final int LINES_BETWEEN_CHECKS = 1_000;
     private static final Pattern UNIT_IN_NAME = Pattern.compile(
             "(\u00b0[CF]|%)|[(\\[](deg ?[CF]|[CFK]|m?[VA]|[hk]?Pa|mbar|ppm|lux|m/s|mm|dBm|k?Wh?)[)\\]]");
 
@@ -271,7 +271,7 @@ public final class Table implements Closeable {
         scan(needed, new TableFormat.Visitor() {
             @Override
             public boolean row(TableRow row) throws UsageException, IOException {
-                if (row.line() % LINES_BETWEEN_LOOKS == 0 && progress.isPresent()) {
+                if (row.line() % LINES_BETWEEN_CHECKS == 0 && progress.isPresent()) {
                     progress.get().at("read " + format.percentRead() + " % of " + name);
                 }
                 if (filter.accepts(row)) {

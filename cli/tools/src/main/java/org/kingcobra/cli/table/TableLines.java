@@ -39,13 +39,13 @@ final class TableLines {
         }
         length = 0;
         isAscii = true;
-        boolean goesOn = true;
-        while (goesOn && (at < end || fill())) {
+        boolean continues = true;
+        while (continues && (at < end || fill())) {
             byte character = buffer[at++];
             if (character == '\n') {
-                goesOn = false;
+                continues = false;
             } else if (character == '\r') {
-                goesOn = false;
+                continues = false;
                 at += (at < end || fill()) && buffer[at] == '\n' ? 1 : 0;
             } else {
                 keep(character);

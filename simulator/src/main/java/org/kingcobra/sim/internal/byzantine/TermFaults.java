@@ -13,7 +13,10 @@ import org.kingcobra.bft.model.Digest;
 final class TermFaults {
     private TermFaults() {}
 
-    /** Never sends STOP or SUSPECT. When it should have handed over, it goes on with empty batches until a peer has moved on. */
+    /**
+     * Never sends STOP or SUSPECT. When it should have handed over, it keeps proposing empty batches until a peer has
+     * moved on.
+     */
     static final class Clinging implements Misbehaviour {
         private final BehaviourContext context;
         private Optional<Slot> lastProposed = Optional.empty();

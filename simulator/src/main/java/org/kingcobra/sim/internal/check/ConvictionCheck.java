@@ -37,7 +37,7 @@ final class ConvictionCheck implements Check {
     /** The first violation of each rule. */
     private final TreeMap<String, Violation> found = new TreeMap<>();
 
-    /** The latest reply of an honest replica that no host has judged yet. */
+    /** The latest reply of an honest replica that no executor has judged yet. */
     private Optional<ReplyReceived> unjudged = Optional.empty();
 
     private long checked;
@@ -103,7 +103,7 @@ final class ConvictionCheck implements Check {
             return;
         }
         checked = event.sequence();
-        // Any client could submit an honest reply as evidence, so the host is asked about one for each batch.
+        // Any client could submit an honest reply as evidence, so the executor is asked about one for each batch.
         unjudged.filter(received -> event.host().wouldConvict(CoreCommands.accuseOfReply(received.reply(), 0)))
                 .ifPresent(received ->
                         add(event, "a true reply would convict its signer", "replica " + received.replica()));

@@ -172,7 +172,7 @@ final class FaultInjector {
                 });
     }
 
-    /** Crashes the replica, and returns whether it did. If a crash loses votes, it needs room in the fault budget. */
+    /** Crashes the replica, and returns whether it did. If a crash loses votes, the fault budget must allow it. */
     private boolean crash(int replicaId, CrashPoint when) {
         boolean crashes =
                 !group.replica(replicaId).isCrashed() && (!group.deployment().forgets() || mayBecomeFaulty(replicaId));

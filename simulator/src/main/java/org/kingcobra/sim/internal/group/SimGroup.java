@@ -122,7 +122,7 @@ final class SimGroup {
     }
 
     /** Runs an action of a replica. Any exception stops that replica, and does not reach the caller. */
-    @SuppressWarnings("IllegalCatch") // Any exception stops only that replica, and the run must go on.
+    @SuppressWarnings("IllegalCatch") // Any exception stops only that replica, and the run must continue.
     void guard(int replicaId, SimReplica replica, Runnable action) {
         try {
             action.run();

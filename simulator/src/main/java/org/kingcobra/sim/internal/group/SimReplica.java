@@ -148,7 +148,7 @@ final class SimReplica {
         loop.reset();
     }
 
-    /** Starts from the disk. The replica stays down if the disk has no room for the first record. */
+    /** Starts from the disk. The replica stays down if the disk is too full for the first record. */
     void start() {
         if (!group.machines().isOn(replicaId)) {
             return;
@@ -403,7 +403,7 @@ final class SimReplica {
         private Optional<SimMessage.Ordering> latest = Optional.empty();
         private boolean hasSynced;
 
-        /** Whether this run goes on. The replica may crash between two effects of one step. */
+        /** Whether this run of the replica continues. The replica may crash between two effects of one step. */
         private boolean isAlive() {
             return run == runs;
         }

@@ -54,14 +54,14 @@ public final class SimClock {
      * @param newRatePpm the drift in parts per million, above minus one million
      */
     public void skew(long newRatePpm, long jumpMicros) {
-        checkArgument(newRatePpm > -MILLION, "expected a clock that goes on, got %s ppm", newRatePpm);
+        checkArgument(newRatePpm > -MILLION, "expected a clock that advances, got %s ppm", newRatePpm);
         checkArgument(jumpMicros >= 0, "expected a jump forward, got %s us", jumpMicros);
         shownSinceMicros = nowMicros() + jumpMicros;
         trueSinceMicros = queue.nowMicros();
         ratePpm = newRatePpm;
     }
 
-    /** Pauses the process. Its clock goes on. */
+    /** Pauses the process. Its clock keeps running. */
     public void pause() {
         paused = true;
     }

@@ -279,8 +279,8 @@ public final class Timeline implements Observer {
 
     private void onReported(Reported event) {
         String against = NodeNames.node(event.evidence().accused(), replicas);
-        String deed = event.evidence() instanceof Evidence.Equivocation ? "equivocation" : "forgery";
-        add(event.atMicros(), event.replicaId(), Kind.REPORTS, "holds proof of " + deed + " by " + against);
+        String action = event.evidence() instanceof Evidence.Equivocation ? "equivocation" : "forgery";
+        add(event.atMicros(), event.replicaId(), Kind.REPORTS, "holds proof of " + action + " by " + against);
     }
 
     /**

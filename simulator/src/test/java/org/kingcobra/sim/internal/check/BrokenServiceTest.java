@@ -266,7 +266,7 @@ class BrokenServiceTest {
         }
     }
 
-    /** It has room for three. */
+    /** It holds at most three. */
     private static final class Throwing extends Counter {
         Throwing() {
             super(0, Integer.MAX_VALUE);

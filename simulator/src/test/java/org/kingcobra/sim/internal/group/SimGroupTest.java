@@ -134,7 +134,7 @@ class SimGroupTest {
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void aDiskWithRoomForWhatALogNeedsIsEnoughForEver(Durability durability) {
+    void aDiskThatHoldsOneFullLogNeverRunsOut(Durability durability) {
         for (int seed = 0; seed < TestCluster.seeds(5); seed++) {
             Workload workload = Workloads.named("counter").sized(new Size(4, 60, 1));
             SimGroup.Shape shape = new SimGroup.Shape(

@@ -311,7 +311,7 @@ public final class TestCluster {
         return this;
     }
 
-    /** Goes on until this moment, clients finished or not. */
+    /** Runs until this moment, whether or not the clients have finished. */
     public TestCluster runUntil(long micros) {
         isFinished = group.run(micros);
         return this;
@@ -328,7 +328,7 @@ public final class TestCluster {
         while (!hasRejoined(replicaId) && group.nowMicros() < until) {
             group.settle(group.nowMicros() + STEP_MICROS);
         }
-        assertTrue(hasRejoined(replicaId), () -> "still without a seat: " + this);
+        assertTrue(hasRejoined(replicaId), () -> "not yet a member: " + this);
         return this;
     }
 

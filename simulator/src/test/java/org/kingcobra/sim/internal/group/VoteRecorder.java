@@ -60,7 +60,7 @@ final class VoteRecorder implements Observer {
     private void said(int from, Vote vote) {
         if (vote.replica() == from) {
             memberships.put(from, vote.slot().membership());
-            Vote earlier = first.merge(new Ballot(from, vote.kind(), vote.slot()), vote, (old, news) -> old);
+            Vote earlier = first.merge(new Ballot(from, vote.kind(), vote.slot()), vote, (old, added) -> old);
             if (!earlier.digest().equals(vote.digest())) {
                 contradictions.add(new Said(from, earlier + " and " + vote));
             }

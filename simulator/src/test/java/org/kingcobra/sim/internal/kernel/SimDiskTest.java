@@ -14,7 +14,7 @@ import org.kingcobra.sim.random.RandomStream;
 class SimDiskTest {
     private static final String FILE = "log";
     private static final long SECOND_MICROS = 1_000_000;
-    private static final ByteString SAFE = ByteString.copyFromUtf8("what was synced");
+    private static final ByteString SAFE = ByteString.copyFromUtf8("the synced bytes");
     private static final ByteString UNSAFE = ByteString.copyFromUtf8(" and what was not");
 
     private final EventQueue queue = new EventQueue();

@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 
 class ArtifactPoolTest {
     private static final long DUPLICATE_MILLIS = 100;
-    private static final long ROOM_FOR_TWO = 1_100;
+    private static final long CAPACITY_FOR_TWO = 1_100;
 
     private final AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 1); // The clock may wrap around.
     private final AtomicInteger lastDecided = new AtomicInteger(-1);
@@ -23,7 +23,7 @@ class ArtifactPoolTest {
     private final AtomicInteger checks = new AtomicInteger();
     private final ArtifactPool pool = new ArtifactPool(
             new ArtifactPool.ReplicaAccess(lastDecided::get, proposerWoken::incrementAndGet, clock::get),
-            new ArtifactPool.Limits(ROOM_FOR_TWO, 10, 1_000, DUPLICATE_MILLIS),
+            new ArtifactPool.Limits(CAPACITY_FOR_TWO, 10, 1_000, DUPLICATE_MILLIS),
             envelope -> {
                 checks.incrementAndGet();
                 return true;

@@ -109,7 +109,7 @@ class BftSmartCrashIT {
             group.recorder(2).breakOn("poison");
             group.submit("poison");
             group.awaitExecuted("poison", 0, 1, 3);
-            await().atMost(TestGroup.PATIENCE).until(() -> group.recorder(2).halts() == 1);
+            await().atMost(TestGroup.TIMEOUT).until(() -> group.recorder(2).halts() == 1);
             group.submit("after");
             group.awaitExecuted("after", 0, 1, 3);
         }

@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 /** A running group, its recorders, and access to the artifact of any replica. */
 final class TestGroup implements AutoCloseable {
     static final EngineSettings SETTINGS = EngineSettings.DEFAULT.withLeaderTimeoutMillis(1_000);
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final List<Recorder> recorders = new ArrayList<>();
     final BftSmartEngine engine;
@@ -45,14 +45,14 @@ final class TestGroup implements AutoCloseable {
     }
 
     void awaitExecuted(String text, int... replicas) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() ->
                         IntStream.of(replicas).allMatch(index -> recorder(index).hasExecuted(text)));
     }
 
     void awaitCount(int count, int... replicas) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() ->
                         IntStream.of(replicas).allMatch(index -> recorder(index).count() >= count));

@@ -30,6 +30,11 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
      * @param collected H: the tax that reached the hub
      */
     public record Estimate(Rational inflow, Rational outflow, Rational taxRate, Rational collected) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the tax rate is from 0 to 1
+         */
         public Estimate {
             checkArgument(taxRate.isProbability(), "expected a tax rate from 0 to 1, got %s", taxRate);
         }

@@ -106,6 +106,11 @@ public record Cores<P extends Comparable<P>>(SortedMap<P, Integer> numbers, List
      */
     public record DirectedCore<P extends Comparable<P>>(
             int payersMin, int payeesMin, List<P> parties, List<P> peelingOrder) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if a degree is negative
+         */
         public DirectedCore {
             checkArgument(
                     payersMin >= 0 && payeesMin >= 0,

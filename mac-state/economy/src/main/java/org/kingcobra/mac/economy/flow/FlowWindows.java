@@ -21,7 +21,11 @@ public final class FlowWindows<P extends Comparable<P>> {
     private final MoneyFlowGraph.Builder<P> whole = MoneyFlowGraph.builder();
     private final TreeMap<Long, MoneyFlowGraph.Builder<P>> windows = new TreeMap<>();
 
-    /** Creates empty windows of one length, in the caller's unit of time. */
+    /**
+     * Creates empty windows of one length, in the caller's unit of time.
+     *
+     * @throws IllegalArgumentException if the length is below 1
+     */
     public FlowWindows(long length) {
         checkArgument(length >= 1, "expected a window length of at least 1, got %s", length);
         this.length = length;

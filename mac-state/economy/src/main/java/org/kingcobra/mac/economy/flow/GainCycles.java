@@ -34,6 +34,11 @@ public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedM
 
     /** An edge with the multiplier received / given. Both amounts are at least 1. Nodes are parties or goods. */
     public record Exchange<P>(P from, P to, long given, long received) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if an amount is below 1
+         */
         public Exchange {
             checkArgument(
                     given >= 1 && received >= 1, "expected amounts of at least 1, got %s and %s", given, received);
@@ -51,6 +56,7 @@ public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedM
             exchanges = List.copyOf(exchanges);
         }
 
+        /** The node at which each exchange starts, in order. */
         public List<P> nodes() {
             return exchanges.stream().map(Exchange::from).toList();
         }

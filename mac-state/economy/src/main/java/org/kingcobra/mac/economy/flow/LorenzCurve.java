@@ -32,6 +32,7 @@ public final class LorenzCurve {
         return new LorenzCurve(sums);
     }
 
+    /** The number of parties. */
     public int parties() {
         return sums.length - 1;
     }
@@ -49,6 +50,8 @@ public final class LorenzCurve {
     /**
      * The Gini coefficient of the population: 0 if all are equal, (n - 1) / n if one party holds everything. It is
      * computed from the area under the curve, and checked against the mean absolute difference.
+     *
+     * @throws IllegalStateException if the two forms differ, which would be a bug in this class
      */
     public Rational gini() {
         BigInteger whole = BigInteger.valueOf(total()).multiply(BigInteger.valueOf(parties()));

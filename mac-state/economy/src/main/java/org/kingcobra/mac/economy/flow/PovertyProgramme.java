@@ -39,6 +39,12 @@ public final class PovertyProgramme<P extends Comparable<P>> {
      * @param epsilon nothing is moved unless there are at least this many rich parties for each poor one, from 0 to 1
      */
     public record Policy(long povertyLine, long richFloor, long budget, Rational reserveRatio, Rational epsilon) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if an amount is negative, the floor is below the poverty line, or a share is
+         *     not from 0 to 1
+         */
         public Policy {
             checkArgument(
                     povertyLine >= 0 && richFloor >= povertyLine,

@@ -33,6 +33,11 @@ public final class BillOfMaterials {
 
     /** A closed interval of finite values that are not negative. */
     public record Bounds(double lower, double upper) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if a bound is negative or not finite, or the lower one exceeds the upper
+         */
         public Bounds {
             checkAmount("value", lower);
             checkAmount("value", upper);
@@ -67,7 +72,11 @@ public final class BillOfMaterials {
     private final List<Recipe> recipes;
     private final Map<String, Integer> numbers = new TreeMap<>();
 
-    /** Creates a bill. Every item and every ingredient needs exactly one recipe. Recipes may form cycles. */
+    /**
+     * Creates a bill. Every item and every ingredient needs exactly one recipe. Recipes may form cycles.
+     *
+     * @throws IllegalArgumentException if an item has two recipes, or an ingredient has none
+     */
     public BillOfMaterials(List<Recipe> recipes) {
         this.recipes =
                 recipes.stream().sorted(Comparator.comparing(Recipe::item)).toList();
@@ -95,6 +104,7 @@ public final class BillOfMaterials {
      * Bounds from {@code depth} levels. The bounds of a greater depth lie within them.
      *
      * @param ceiling the caller's promise that no composite is worth more; refused if these levels disprove it
+     * @throws IllegalArgumentException if the item is unknown, or the ceiling is invalid or disproved
      */
     public Bounds bounds(String item, int depth, double ceiling) {
         checkAmount("ceiling", ceiling);

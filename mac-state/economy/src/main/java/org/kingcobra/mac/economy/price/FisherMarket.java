@@ -96,7 +96,11 @@ public final class FisherMarket {
         return new Builder(buyers, goods);
     }
 
-    /** A market with one unit of each good. Utilities have a row per buyer. Errors are those of {@link Builder}. */
+    /**
+     * A market with one unit of each good. Utilities have a row per buyer. Errors are those of {@link Builder}.
+     *
+     * @throws IllegalArgumentException if the rows do not fit the budgets or each other, or a number is out of range
+     */
     public static FisherMarket of(double[] budgets, double[][] utilities) {
         checkArgument(
                 budgets.length == utilities.length,
@@ -225,18 +229,31 @@ public final class FisherMarket {
             budgets.forEach(budget -> wants.add(new TreeMap<>()));
         }
 
+        /**
+         * Sets a buyer's budget, in money.
+         *
+         * @throws IllegalArgumentException if the index or the number is out of range
+         */
         public Builder budget(int buyer, Number money) {
             budgets.set(checkIndex("buyer", buyer, budgets.size()), input("the budget of buyer", buyer, money));
             return this;
         }
 
-        /** Sets the units on sale; 0 if the good is sold out. */
+        /**
+         * Sets the units on sale; 0 if the good is sold out.
+         *
+         * @throws IllegalArgumentException if the index or the number is out of range
+         */
         public Builder supply(int good, Number units) {
             supplies.set(checkIndex("good", good, supplies.size()), input("the supply of good", good, units));
             return this;
         }
 
-        /** Sets the utility of one unit. Each pair of buyer and good may be given once. */
+        /**
+         * Sets the utility of one unit. Each pair of buyer and good may be given once.
+         *
+         * @throws IllegalArgumentException if an index or the number is out of range, or the pair was given before
+         */
         public Builder utility(int buyer, int good, Number perUnit) {
             Want want =
                     new Want(checkIndex("good", good, supplies.size()), input("a utility of buyer", buyer, perUnit));

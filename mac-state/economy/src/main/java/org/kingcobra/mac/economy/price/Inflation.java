@@ -18,6 +18,11 @@ import org.kingcobra.mac.economy.price.PriceIndex.Sale;
 public record Inflation(Rational money, Rational prices, Rational output) {
     /** The ledger's supply at the end of a period, and the sales within it. The supply must not be empty. */
     public record Period(Supply supply, List<Sale> sales) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if no money is in circulation
+         */
         public Period {
             sales = List.copyOf(sales);
             checkArgument(supply.minted() > supply.retired(), "expected money in circulation, got %s", supply);

@@ -22,6 +22,7 @@ public final class PriceAdjustment {
      *
      * @param supply positive, in the unit of the demand
      * @param rate above 0 and below 1, which keeps a price positive
+     * @throws IllegalArgumentException if a number is negative or not finite, or the supply or the rate is out of range
      */
     public static double step(double price, double demand, double supply, double rate) {
         checkAmount("price", price);
@@ -42,10 +43,12 @@ public final class PriceAdjustment {
     }
 
     /**
-     * Repeats {@link #step} and returns a series per good. Period 0 holds the positive start prices. The prices converge
-     * for Cobb-Douglas buyers. For linear buyers they need not: use {@link #proportionalResponse}.
+     * Repeats {@link #step} and returns a series per good. Period 0 holds the positive start prices. The prices
+     * converge for Cobb-Douglas buyers. For linear buyers they need not: use {@link #proportionalResponse}.
      *
      * @param demand maps prices to the quantities demanded
+     * @throws IllegalArgumentException if the arrays differ in length, a start price is not positive, or as
+     *     {@link #step} does
      */
     public static List<PriceSeries> tatonnement(
             double[] start, double[] supply, UnaryOperator<double[]> demand, double rate, int rounds) {
@@ -60,7 +63,12 @@ public final class PriceAdjustment {
         });
     }
 
-    /** The demand of buyers who spend fixed shares of their budgets. Each buyer's row of shares adds up to 1. */
+    /**
+     * The demand of buyers who spend fixed shares of their budgets. Each buyer's row of shares adds up to 1.
+     *
+     * @throws IllegalArgumentException unless each of at least one buyer has a valid budget, and a row of shares that
+     *     adds up to 1
+     */
     public static UnaryOperator<double[]> cobbDouglas(double[] budgets, double[][] shares) {
         checkArgument(
                 budgets.length > 0 && budgets.length == shares.length,

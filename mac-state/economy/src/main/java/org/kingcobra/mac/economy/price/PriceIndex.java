@@ -21,6 +21,11 @@ public enum PriceIndex {
 
     /** A positive quantity of a good and the positive total that was paid for it, in the ledger's unit of value. */
     public record Sale(String good, long quantity, long paid) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the quantity and the payment are positive
+         */
         public Sale {
             checkArgument(
                     quantity > 0 && paid > 0,

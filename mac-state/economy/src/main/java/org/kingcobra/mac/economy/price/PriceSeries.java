@@ -19,11 +19,21 @@ public record PriceSeries(String name, List<Point> points) {
      * @param value finite and not negative
      */
     public record Point(long period, double value) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the value is negative or not finite
+         */
         public Point {
             checkArgument(Double.isFinite(value) && value >= 0, "expected a finite price of at least 0, got %s", value);
         }
     }
 
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException unless the periods strictly increase
+     */
     public PriceSeries {
         points = List.copyOf(points);
         for (int i = 1; i < points.size(); i++) {

@@ -41,6 +41,11 @@ public final class TradingNetwork {
 
     /** A seller or buyer, to whom one unit is worth {@code value}, from 0 to {@link #VALUE_MAX}. */
     public record Agent(String name, boolean sells, long value) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the value is from 0 to {@link #VALUE_MAX}
+         */
         public Agent {
             checkArgument(
                     value >= 0 && value <= VALUE_MAX,
@@ -58,6 +63,7 @@ public final class TradingNetwork {
             return new Agent(name, false, value);
         }
 
+        /** The link between this agent and a trader. */
         public Link via(String trader) {
             return new Link(this, trader);
         }
@@ -78,6 +84,11 @@ public final class TradingNetwork {
      * @param accepted the links on which a unit moves
      */
     public record Play(Map<Link, Rational> offers, Set<Link> accepted) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if an accepted link has no offer
+         */
         public Play {
             offers = ImmutableMap.copyOf(offers);
             accepted = ImmutableSet.copyOf(accepted);
@@ -106,6 +117,11 @@ public final class TradingNetwork {
     private final ImmutableListMultimap<Agent, Link> byAgent;
     private final ImmutableListMultimap<String, Link> byTrader;
 
+    /**
+     * A network with these links.
+     *
+     * @throws IllegalArgumentException if two different agents have one name
+     */
     public TradingNetwork(Collection<Link> links) {
         this.links = ImmutableSet.copyOf(links);
         byAgent = Multimaps.index(this.links, Link::agent);
@@ -135,7 +151,11 @@ public final class TradingNetwork {
         return play;
     }
 
-    /** Whether the greatest possible welfare falls without this link. */
+    /**
+     * Whether the greatest possible welfare falls without this link.
+     *
+     * @throws IllegalArgumentException if the link is not in the network
+     */
     public boolean isEssential(Link link) {
         checkArgument(links.contains(link), "expected a link of the network, got %s", link);
         TradingNetwork without = new TradingNetwork(
@@ -143,7 +163,11 @@ public final class TradingNetwork {
         return welfare(without.efficientTrades()) < welfare(efficientTrades());
     }
 
-    /** Whether every agent takes a best offer, every trader can deliver, and no trader gains by other offers. */
+    /**
+     * Whether every agent takes a best offer, every trader can deliver, and no trader gains by other offers.
+     *
+     * @throws IllegalArgumentException unless the play has an offer on exactly the network's links
+     */
     public boolean isEquilibrium(Play play) {
         checkArgument(play.offers().keySet().equals(links), "expected one offer on each link of the network");
         return byAgent.keySet().stream().allMatch(agent -> choosesBest(agent, play))
