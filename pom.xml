@@ -463,8 +463,8 @@
                 </plugin>
                 <plugin>
                     <!--
-                        protoc writes all sources anew each time. Only what differs goes on to the compiler, which else compiles
-                        everything anew, and what is gone is deleted.
+                        protoc writes all sources anew each time. Only changed files are copied, so that the compiler stays
+                        incremental. Files that are gone are deleted.
                     -->
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-antrun-plugin</artifactId>

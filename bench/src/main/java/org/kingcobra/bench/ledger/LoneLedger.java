@@ -112,7 +112,7 @@ public final class LoneLedger {
 
         @Override
         public void publish(String topic, ByteString payload) {
-            // as above
+            // There are no subscribers.
         }
     }
 }

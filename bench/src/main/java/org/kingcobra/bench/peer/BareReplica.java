@@ -63,7 +63,7 @@ final class BareReplica implements SingleExecutable, Recoverable {
 
     @Override
     public void noOp(int consensus, byte[][] requests, MessageContext[] contexts) {
-        // as above
+        // Nothing is logged.
     }
 
     /** There is no state to agree upon at the start. */

@@ -50,7 +50,7 @@ final class PaymentActivity implements Activity {
     public void go() {
         mintOnce();
         if (role.isFounder()) {
-            if (random.below(KINDS) < role.all().size()) { // as many as others retire
+            if (random.below(KINDS) < role.all().size()) { // It mints as many coins as the others retire.
                 role.expect(wallet.mint(VALUE, 1, random.pick(role.all())));
             }
         }

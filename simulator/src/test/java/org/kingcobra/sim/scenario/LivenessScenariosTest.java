@@ -34,7 +34,7 @@ class LivenessScenariosTest {
             cluster.settle().holds().misbehaved(behaviour);
             replaced += cluster.leader(1) != 0 ? 1 : 0;
         }
-        assertTrue(replaced > 0, "one that deceives too few peers is of use"); // and leads still
+        assertTrue(replaced > 0, "one that deceives too few peers is of use"); // It still leads.
     }
 
     @Test

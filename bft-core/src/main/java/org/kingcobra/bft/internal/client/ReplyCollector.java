@@ -132,7 +132,7 @@ public final class ReplyCollector {
         return accepted.map(ReplicaAnswer::leaf);
     }
 
-    /** Where it happened, for events. */
+    /** The sequence of the accepted event. */
     public long acceptedSequence() {
         checkArgument(sequenceMatters, "expected events: replicas agree on no sequence of a reply");
         return accepted.orElseThrow().sequence();

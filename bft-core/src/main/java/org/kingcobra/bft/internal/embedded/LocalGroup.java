@@ -60,7 +60,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     private final Stops stops;
     private final AtomicLong instancesOpened = new AtomicLong();
 
-    /** Also the lock for attaching clients, starting replicas and closing the group. */
+    /** The open clients. The map is also the lock for attaching clients, starting replicas and closing the group. */
     private final Map<ClientInstance, GroupClient> clients = new ConcurrentHashMap<>();
 
     /** The keys of {@link #clients}, which guards them. */

@@ -30,7 +30,7 @@ public record DecidedBatch(long sequence, List<ByteString> envelopes, List<Diges
         this(sequence, envelopes, List.of());
     }
 
-    /** Of the envelope at a position. */
+    /** The digest of the envelope at a position. */
     public Digest digest(int position) {
         return digests.isEmpty() ? Digest.of(envelopes.get(position)) : digests.get(position);
     }

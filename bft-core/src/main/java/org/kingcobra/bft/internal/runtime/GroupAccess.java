@@ -59,7 +59,7 @@ public interface GroupAccess {
     /** The executor on which clients complete futures. Their callbacks may block. */
     Executor callbacks();
 
-    /** Where clients call listeners, which may block. */
+    /** The executor on which clients call listeners, which may block. */
     Executor listeners();
 
     /** One client's memory limit for envelopes that were answered or have timed out. */

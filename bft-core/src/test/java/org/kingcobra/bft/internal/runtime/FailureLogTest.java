@@ -56,7 +56,7 @@ class FailureLogTest {
         assertEquals(2, lines.size());
     }
 
-    /** Else a client could fill the disk of every replica with one command. */
+    /** Otherwise a client could fill the disk of every replica with one command. */
     @Test
     void aServiceThatFailsOverAndOverFillsNoDisk() {
         assertEquals(10, write(1_000, 5));

@@ -116,7 +116,7 @@ class BftSmartLifecycleIT {
                 engine.submit(replica, Recorder.envelope("y"));
             }
             while (printers.get(1).recorder.count() < 2) {
-                Thread.sleep(10); // as above
+                Thread.sleep(10); // An assertion library could print here too.
             }
             engine.close();
             assertSame(ownOut, System.out);
