@@ -66,7 +66,7 @@ class QueueProperties {
     }
 
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-    void theQueueBehavesLikeADequeWithLeases(@ForAll("deeds") List<Action> actions) {
+    void theQueueBehavesLikeADequeWithLeases(@ForAll("actions") List<Action> actions) {
         MarketBench bench = MarketBench.empty();
         done(bench.client(MarketBench.AUTHORITY).queues().create("other", 1));
         done(bench.client(MarketBench.AUTHORITY).queues().create("work", CAPACITY));

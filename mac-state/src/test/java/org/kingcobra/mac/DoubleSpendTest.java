@@ -189,7 +189,7 @@ class DoubleSpendTest {
                 .join()
                 .value()
                 .orElseThrow();
-        EscrowId escrow = EscrowId.of(new org.kingcobra.bft.OperationId(ALICE.id(), 2));
+        EscrowId escrow = EscrowId.of(new org.kingcobra.bft.OperationId(ALICE.id(), 1));
         cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, LedgerCommands.transfer(List.of(spend(1, 0, BOB))));
         cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Release(escrow));
         cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Refund(escrow));
