@@ -69,7 +69,7 @@ public record DriftCusum(long aboveMicros, long belowMicros) {
         return offset / width * ONE_MICROS + scaled(offset % width, width, ONE_MICROS);
     }
 
-    /** {@code part * scale / whole} towards 0, for |part| <= whole; a whole near the limit of longs loses its last digits. */
+    /** {@code part * scale / whole} towards 0, for {@code |part| <= whole}; a whole near the limit of longs loses its last digits. */
     static long scaled(long part, long whole, long scale) {
         return whole <= Long.MAX_VALUE / scale ? part * scale / whole : part / (whole / scale);
     }

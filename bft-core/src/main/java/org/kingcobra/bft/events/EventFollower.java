@@ -177,8 +177,9 @@ public final class EventFollower<E> implements AutoCloseable {
      * @throws PositionLostException if the position is beyond the retention, or belongs to another history
      * @throws RefusedException with {@link CoreStatus#UNKNOWN_REQUEST} if no service of this name retains events, with
      *     {@link CoreStatus#MALFORMED_COMMAND} if it declares none of the types, or if the group does not permit the client
-     * @throws ClientException if the client has ended for good: it is closed or not permitted, or its embedded group has stopped
+     * @throws ClientException if the client has ended permanently: it is closed or not permitted, or its embedded group has stopped
      * @throws IllegalStateException if the follower is closed, or this program's classes cannot read an event
+     * @throws InterruptedException if the thread is interrupted while it waits
      */
     public EventPage<E> next() throws InterruptedException {
         return poll(ChronoUnit.FOREVER.getDuration()).orElseThrow();
@@ -187,6 +188,9 @@ public final class EventFollower<E> implements AutoCloseable {
     /**
      * As {@link #next()}, but the result is empty if no page comes within the timeout. The call can take longer while the
      * client waits for memory, and when it subscribes to the pushes, which it does once.
+     *
+     * @throws IllegalStateException as {@link #next()} does
+     * @throws InterruptedException if the thread is interrupted while it waits
      */
     public Optional<EventPage<E>> poll(Duration timeout) throws InterruptedException {
         checkState(!isClosed, "the follower of %s is closed: make a new one", service);
