@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
@@ -34,6 +35,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class StatusCommand implements Callable<Integer> {
+    private static final int POLL_MILLIS = 500;
+
     @Spec
     private CommandSpec spec;
 
@@ -49,13 +52,21 @@ public final class StatusCommand implements Callable<Integer> {
             description = "how long a replica may take to answer (default: 5000)")
     private int timeoutMillis = 5_000;
 
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "first wait up to this long until all replicas are ready (default: 0)")
+    private int waitSeconds;
+
     @Override
-    public Integer call() throws UsageException {
+    public Integer call() throws UsageException, InterruptedException {
         if (timeoutMillis < 1) {
             throw new UsageException("invalid --timeout-ms: expected at least 1, got " + timeoutMillis);
+        } else if (waitSeconds < 0) {
+            throw new UsageException("invalid --wait: expected 0 or more seconds, got " + waitSeconds);
         }
         GroupConfig config = group.load();
-        GroupStatus status = Clients.status(config, Duration.ofMillis(timeoutMillis));
+        GroupStatus status = poll(config);
         List<String> notes = new ArrayList<>();
         Optional<FaultRecord> record = status.faultsStillTolerated() < 0 ? Optional.empty() : readRecord(config, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
@@ -83,6 +94,25 @@ public final class StatusCommand implements Callable<Integer> {
         return ready == status.replicas().size() && !advice.hasFindings() && convicted.isEmpty()
                 ? ExitCode.OK
                 : ExitCode.FOUND_WRONG;
+    }
+
+    /**
+     * Asks until all replicas are ready twice in a row, or the wait has ended. In the first such status, some reports may
+     * be older than the moment at which the last replica became ready.
+     */
+    private GroupStatus poll(GroupConfig config) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        boolean wereReady = false;
+        while (true) {
+            GroupStatus status = Clients.status(config, Duration.ofMillis(timeoutMillis));
+            boolean areReady = status.replicas().stream().allMatch(GroupStatus.MemberStatus::isReady);
+            if ((wereReady && areReady) || System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(waitSeconds)) {
+                return status;
+            } else if (!areReady) {
+                Thread.sleep(POLL_MILLIS);
+            }
+            wereReady = areReady;
+        }
     }
 
     /** The record is advice here, so a failure to read it is a note. */
