@@ -1,0 +1,70 @@
+package org.kingcobra.docs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.awaitility.Awaitility;
+
+/** One Bash process, which keeps its folder, variables, functions and background jobs from one block to the next. */
+final class Terminal implements AutoCloseable {
+    private static final Duration BLOCK_TIME_MAX = Duration.ofMinutes(5);
+
+    /** A block's standard output and error, and whether any of its commands has ended with a status other than 0. */
+    record Result(String output, boolean failed) {}
+
+    private final Path scratch;
+    private final Process bash;
+    private final Writer keyboard;
+    private Path folder;
+
+    /** Starts in the folder, with exactly these variables. It keeps its own files in the scratch folder. */
+    Terminal(Path folder, Map<String, String> environment, Path scratch) throws IOException {
+        this.folder = folder;
+        this.scratch = scratch;
+        ProcessBuilder builder = new ProcessBuilder("bash", "-E", "-o", "pipefail")
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        bash = builder.start();
+        keyboard = bash.outputWriter(UTF_8);
+        // If this JVM dies, the input ends, and the background jobs end with the shell.
+        keyboard.write("trap 'kill -9 $(jobs -p)' EXIT\n");
+    }
+
+    /** The shell's working folder. */
+    Path folder() {
+        return folder;
+    }
+
+    /** Runs the lines, and waits for all but their background jobs. */
+    Result type(String lines) throws IOException {
+        Path block = Files.createTempDirectory(scratch, "block");
+        Files.writeString(block.resolve("lines"), lines);
+        keyboard.write("""
+                trap ': >"BLOCK/failed"' ERR
+                source "BLOCK/lines" </dev/null >"BLOCK/output" 2>&1
+                pwd >"BLOCK/folder"; : >"BLOCK/done"
+                """.replace("BLOCK", block.toString()));
+        keyboard.flush();
+        Awaitility.await(lines)
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(BLOCK_TIME_MAX)
+                .until(() -> Files.exists(block.resolve("done")));
+        folder = Path.of(Files.readString(block.resolve("folder")).strip());
+        return new Result(Files.readString(block.resolve("output")), Files.exists(block.resolve("failed")));
+    }
+
+    /** Kills the shell and all that it has started. */
+    @Override
+    public void close() {
+        bash.descendants().toList().forEach(ProcessHandle::destroyForcibly);
+        bash.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,109 @@
+package org.kingcobra.docs;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.base.Splitter;
+import com.google.common.io.Closer;
+import java.io.File;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows the four tutorials in one shell: it writes their files, runs their commands, and compares the output that they
+ * show ({@link TutorialPage}). Each replica is a process.
+ *
+ * <p>Three things differ from a reader's run. The ports are free ones. Maven cannot be nested cheaply, so {@code mvn} is
+ * {@link StandInMaven}, and this test does not check the example project's POM. And the checkout is a stand-in: its
+ * launcher and its archive, which has the real script, use this test's class path.
+ */
+class TutorialsIT {
+    private static final List<String> PAGES =
+            List.of("first-service", "test-with-faults", "four-processes", "catch-a-faulty-node");
+    private static final List<String> PORTS = List.of("7400", "7401", "7402", "7403", "7404", "7680", "8035");
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+    /** Makes the stand-ins. The tutorials' two builds of KingCobra then have nothing left to do. */
+    private static final String SET_UP = """
+            mkdir -p docs/examples cli/server/target ~/bin ~/archive/kingcobra/{bin,lib}
+            cp -r "$ROOT/docs/examples/project" docs/examples
+            cp "$ROOT/cli/server/src/archive/bin/kingcobra" ~/archive/kingcobra/bin
+            cp ~/class-path.jar ~/archive/kingcobra/lib
+            tar -czf cli/server/target/kingcobra-server-0.tar.gz -C ~/archive kingcobra
+            java='exec "$JAVA_HOME/bin/java" $KINGCOBRA_JAVA_OPTIONS -cp ~/class-path.jar'
+            cat >kingcobra <<END
+            #!/bin/sh
+            $java org.kingcobra.launcher.Launcher "\\$@"
+            END
+            cat >~/bin/mvn <<END
+            #!/bin/sh
+            case "\\$*" in *" install "* | *" -Parchive "*) exit ;; esac
+            $java org.kingcobra.docs.StandInMaven "\\$@"
+            END
+            chmod +x kingcobra ~/bin/mvn
+            """;
+
+    @Test
+    void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException {
+        writeClassPathJar(home.resolve("class-path.jar"));
+        Map<String, String> environment = Map.of(
+                "ROOT", ROOT.toString(),
+                "HOME", home.toString(),
+                "PATH", home.resolve("bin") + File.pathSeparator + System.getenv("PATH"),
+                "JAVA_HOME", System.getProperty("java.home"),
+                "KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        int firstPort = firstFreePort();
+        Pattern ports = Pattern.compile("\\b(" + String.join("|", PORTS) + ")\\b");
+        try (Terminal terminal = new Terminal(Files.createDirectory(home.resolve("checkout")), environment, home)) {
+            TutorialPage.follow("```sh\n" + SET_UP + "```", terminal);
+            for (String name : PAGES) {
+                String page = ports.matcher(Files.readString(ROOT.resolve("docs/tutorial/" + name + ".md")))
+                        .replaceAll(port -> Integer.toString(firstPort + PORTS.indexOf(port.group())));
+                TutorialPage.follow(page, terminal);
+            }
+        }
+    }
+
+    private static void writeClassPathJar(Path jar) throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes()
+                .put(
+                        Attributes.Name.CLASS_PATH,
+                        Splitter.on(File.pathSeparatorChar)
+                                .omitEmptyStrings()
+                                .splitToStream(System.getProperty("java.class.path"))
+                                .map(entry -> Path.of(entry).toUri().toString())
+                                .collect(joining(" ")));
+        new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+    }
+
+    /** The first of enough consecutive free ports. They are below the ephemeral ones, so they stay free during a restart. */
+    private static int firstFreePort() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            int first = ThreadLocalRandom.current().nextInt(20_000, 30_000);
+            try (Closer held = Closer.create()) {
+                for (int port = first; port < first + PORTS.size(); port++) {
+                    held.register(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+                }
+                return first;
+            } catch (BindException e) {
+                if (attempt == 100) {
+                    throw e;
+                }
+            }
+        }
+    }
+}
