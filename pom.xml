@@ -705,7 +705,7 @@
                             <include>src/test/java/**/*.java</include>
                         </includes>
                         <excludes>
-                            <!-- README shows this file, with one record a line -->
+                            <!-- the docs' example keeps one record a line -->
                             <exclude>src/main/java/org/kingcobra/shop/Inventory.java</exclude>
                         </excludes>
                         <palantirJavaFormat>

@@ -20,7 +20,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.shop.Inventory;
 
-/** The README's typed inventory beside a hand-written one. Clients reserve goods, and confirm each hold that they get. */
+/** The example's typed inventory beside a hand-written one. Clients reserve goods, and confirm each hold that they get. */
 final class InventorySection {
     private static final int SKUS = 1_000;
     private static final Duration HOLD_TIME = Duration.ofSeconds(2);

@@ -41,7 +41,7 @@ class ExamplesIT {
         String file = example.toFile().getName();
         assertTrue(source.lines().count() <= 50);
         assertFalse(source.contains(".internal."));
-        assertTrue(Files.readString(Path.of("..", "README.md")).contains("(docs/examples/" + file + ")"));
+        assertTrue(Files.readString(example.resolveSibling("README.md")).contains("(" + file + ")"));
         String[] options = {
             "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString(), example.toString()
         };

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
@@ -31,6 +32,9 @@ import org.kingcobra.shop.Inventory.StockOf;
 
 @Tag("smoke")
 class QuickstartIT {
+    private static final Path README = Path.of("../README.md");
+    private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+
     // state machine
     static final class Guestbook implements StateMachine {
         private String entries = "";
@@ -53,7 +57,6 @@ class QuickstartIT {
     }
     // end
 
-    // quickstart
     static Stock buyTea() {
         try (ReplicaGroup group = Replicas.embedded(4, Services.mount(Inventory::new)); // one of four may be faulty
                 Client alice = group.client(Identities.generate())) {
@@ -61,10 +64,9 @@ class QuickstartIT {
             alice.call(new Restock("tea", 10)); // signed by Alice, ordered, executed by all, answered by f+1 alike
             Hold hold = alice.call(new Reserve("tea", 3, Duration.ofMinutes(1)));
             alice.call(new Confirm(hold.id()));
-            return alice.call(new StockOf("tea")); // Stock[free=7, held=0]
+            return alice.call(new StockOf("tea"));
         }
     }
-    // end
 
     @Test
     void theQuickstartRuns() {
@@ -81,31 +83,36 @@ class QuickstartIT {
         }
     }
 
+    /** {@link ExampleProjectIT} runs that code. The README's layout is denser. */
     @Test
-    void theReadmeShowsTheInventoryByLineTwentyFive() throws IOException {
-        List<String> readme = Files.readAllLines(Path.of("../README.md"));
-        List<String> source = Files.readAllLines(Path.of("src/main/java/org/kingcobra/shop/Inventory.java"));
-        List<String> shown = source.subList(source.indexOf("public final class Inventory {"), source.size());
-        assertEquals(readme.indexOf("```java") + 1, Collections.indexOfSubList(readme, shown));
-        assertTrue(readme.indexOf("```java") < 25);
-        assertTrue(source.size() <= 65);
+    void theReadmeShowsTheCodeOfTheExampleProject() throws IOException {
+        List<String> files = List.of(
+                "main/java/com/example/Tickets.java",
+                "main/java/com/example/Main.java",
+                "test/java/com/example/TicketsTest.java");
+        List<String> blocks = JAVA_BLOCK
+                .matcher(Files.readString(README))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        assertEquals(files.size(), blocks.size());
+        for (int i = 0; i < files.size(); i++) {
+            String source = Files.readString(Path.of("../docs/examples/project/src", files.get(i)));
+            assertTrue(
+                    source.replaceAll("\\s", "").contains(blocks.get(i).replaceAll("\\s", "")),
+                    files.get(i) + " lacks\n" + blocks.get(i));
+        }
     }
 
     @Test
-    void theReadmeShowsTheSimulationTestInTenLines() throws IOException {
-        List<String> test =
-                Files.readAllLines(Path.of("src/test/java/org/kingcobra/shop/InventorySimTest.java")).stream()
-                        .dropWhile(line -> !line.contains("@SimTest"))
-                        .takeWhile(line -> !line.equals("}"))
-                        .map(line -> line.replaceFirst("^    ", ""))
-                        .toList();
-        assertTrue(test.size() > 1 && test.size() <= 10);
-        assertTrue(Collections.indexOfSubList(Files.readAllLines(Path.of("../README.md")), test) >= 0);
+    void theReadmeIsShortAndShowsAServiceEarly() throws IOException {
+        List<String> readme = Files.readAllLines(README);
+        assertTrue(readme.size() <= 120, readme.size() + " lines");
+        assertTrue(readme.subList(0, 25).contains("```java"));
     }
 
     @Test
     void theDocumentsShowThisCode() throws IOException {
-        assertShown("quickstart", "../README.md");
         assertShown("state machine", "../docs/how-to/write-a-service.md");
     }
 

@@ -15,24 +15,23 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.launcher.Launcher;
 
-/** Runs the README's commands. */
+/** Runs the commands in the README of {@code docs/examples}. */
 @Tag("smoke")
 class ReadmeCommandsIT {
     private static final String PROMPT = "    ./kingcobra ";
     private static final Path ROOT =
             Path.of("").toAbsolutePath().resolveSibling(".").normalize();
+    private static final Path PAGE = ROOT.resolve("docs/examples/README.md");
 
     @Test
     void theReadmeShowsTheTestedCommands() throws IOException {
-        assertEquals(
-                List.of("sim run --seconds 60", "demo --seed 7", "fuse --input docs/examples/readings.csv --tau 1"),
-                commands());
+        assertEquals(List.of("demo --seed 7", "fuse --input docs/examples/readings.csv --tau 1"), commands());
     }
 
     @Test
     void fusingTheExamplePrintsWhatTheReadmeShows() throws IOException {
-        String command = commands().get(2);
-        List<String> readme = Files.readAllLines(ROOT.resolve("README.md"));
+        String command = commands().get(1);
+        List<String> readme = Files.readAllLines(PAGE);
         int start = readme.indexOf("```csv") + 1;
         int length = readme.subList(start, readme.size()).indexOf("```");
         String shown = String.join("\n", readme.subList(start, start + length)) + "\n";
@@ -42,9 +41,9 @@ class ReadmeCommandsIT {
 
     @Test
     void theDemoChecksEveryInvariantAndFindsNoneBroken() throws IOException {
-        List<String> lines = run(commands().get(1)).lines().toList();
+        List<String> lines = run(commands().get(0)).lines().toList();
         assertEquals("seed 7", lines.get(0));
-        List<String> shown = Files.readAllLines(ROOT.resolve("README.md")).stream()
+        List<String> shown = Files.readAllLines(PAGE).stream()
                 .dropWhile(line -> !line.startsWith("offence  "))
                 .takeWhile(line -> !line.equals("```"))
                 .toList();
@@ -54,7 +53,7 @@ class ReadmeCommandsIT {
     }
 
     private static List<String> commands() throws IOException {
-        return Files.readAllLines(ROOT.resolve("README.md")).stream()
+        return Files.readAllLines(PAGE).stream()
                 .filter(line -> line.startsWith(PROMPT))
                 .map(line -> line.substring(PROMPT.length()).replaceFirst(" +#.*", ""))
                 .toList();

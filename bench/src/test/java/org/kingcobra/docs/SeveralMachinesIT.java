@@ -5,69 +5,37 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.FreeHosts;
 
-/** Runs README's section on several machines. A comment that begins with "prints" is checked against the output. */
+/** Starts, calls and changes a group with the command line. {@link TutorialsIT} does that with processes. */
 class SeveralMachinesIT {
-    private static final String PRINTS = "# prints ";
-    private static final Path ROOT =
-            Path.of("").toAbsolutePath().resolveSibling(".").normalize();
-
-    private static List<String> commands() throws IOException {
-        List<String> section = Files.readAllLines(ROOT.resolve("README.md")).stream()
-                .dropWhile(line -> !line.equals("## On several machines"))
-                .takeWhile(line -> !line.isEmpty())
-                .toList();
-        assertTrue(section.size() <= 12, section::toString);
-        return section.subList(section.indexOf("```sh") + 1, section.indexOf("```"));
-    }
-
-    private static void assertShown(String output) throws IOException {
-        List<String> shown = commands().stream()
-                .filter(line -> line.contains(PRINTS))
-                .map(line -> line.substring(line.indexOf(PRINTS) + PRINTS.length())
-                        .replace("...", "")
-                        .strip())
-                .toList();
-        assertEquals(3, shown.size());
-        shown.forEach(expected -> assertTrue(output.contains(expected), output));
-    }
-
     /** Threads stand in for the processes, in a temporary folder and on free ports. */
     @Test
-    void theCommandsPrintTheDocumentedOutput(@TempDir Path folder) throws IOException, InterruptedException {
+    void theCommandsRunAndChangeAGroup(@TempDir Path folder) throws IOException, InterruptedException {
         ExecutorService background = Executors.newCachedThreadPool();
-        StringBuilder output = new StringBuilder();
         try {
-            for (String line : commands()) {
-                String command = line.replaceFirst(" +#.*", "").replace("./kingcobra ", "");
-                if (command.endsWith(" &")) {
-                    background.execute(() -> {
-                        var unused = run(folder, command.replace(" &", ""));
-                    });
-                } else {
-                    output.append(expect(
-                            0,
-                            folder,
-                            command.startsWith("init") ? command + " --hosts " + FreeHosts.four() : command));
-                }
+            expect(0, folder, "init --replicas 4 --dir group --hosts " + FreeHosts.four());
+            for (int id = 0; id < 4; id++) {
+                String replica = "replica --config group/group.yaml --id " + id;
+                background.execute(() -> {
+                    var unused = run(folder, replica);
+                });
             }
-            assertShown(output.toString());
-            assertTrue(run(folder, "status --config group/group.yaml --timeout-ms 60000")
-                    .out()
-                    .contains(" of 4 ready; "));
+            assertTrue(expect(0, folder, "status --config group/group.yaml --wait 120 --timeout-ms 60000")
+                    .contains("4 of 4 ready; "));
+            String client = "client --config group/group.yaml ";
+            assertTrue(
+                    expect(0, folder, client + "--as mint mint 100 alice").contains("minted=100 to=alice coins=1-100"));
+            assertTrue(expect(0, folder, client + "--as alice send 30 bob").contains("sent=30 to=bob coins=1-30"));
+            assertTrue(expect(0, folder, client + "trail 1").contains("holder=bob how=TRANSFERRED"));
+
             assertTrue(expect(1, folder, "reconfigure --config group/group.yaml remove 3")
                     .contains("the group refused"));
             changeTheGroup(folder);
@@ -80,7 +48,10 @@ class SeveralMachinesIT {
             background.shutdownNow();
             assertTrue(background.awaitTermination(2, TimeUnit.MINUTES));
         }
-        assertTrue(expect(3, folder, "status --config group/group.yaml").endsWith("0 of 4 ready; the group needs 3\n"));
+        assertTrue(expect(3, folder, "status --config group/group.yaml --wait 1")
+                .endsWith("0 of 4 ready; the group needs 3\n"));
+        assertTrue(
+                expect(2, folder, "status --config group/group.yaml --wait -1").contains("invalid --wait"));
     }
 
     private static void changeTheGroup(Path folder) {
@@ -114,30 +85,6 @@ class SeveralMachinesIT {
         assertTrue(expect(0, folder, client + "group/paid.cbor send 2 alice").contains("sent=2 to=alice"));
         String report = expect(0, folder, "verify group/paid.cbor --config group/group.yaml");
         assertTrue(report.contains("went to alice") && report.contains("voters of configuration 1"), report);
-    }
-
-    /** Letter for letter, so it needs the ports 7400 to 7403. */
-    @Test
-    @Tag("nightly")
-    void aShellRunsThemAsWritten(@TempDir Path folder) throws IOException, InterruptedException {
-        Path launcher = Files.writeString(
-                folder.resolve("kingcobra"),
-                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.launcher.Launcher \"$@\"\n");
-        assertTrue(launcher.toFile().setExecutable(true));
-        ProcessBuilder shell = new ProcessBuilder(
-                        "bash", "-ec", "trap 'kill $(jobs -p); wait' EXIT\n" + String.join("\n", commands()))
-                .directory(folder.toFile())
-                .redirectErrorStream(true);
-        shell.environment()
-                .putAll(Map.of(
-                        "JAVA_HOME",
-                        System.getProperty("java.home"),
-                        "CLASSPATH",
-                        System.getProperty("java.class.path")));
-        Process running = shell.start();
-        String output = new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, running.waitFor(), output);
-        assertShown(output);
     }
 
     private static String expect(int status, Path folder, String command) {

@@ -26,24 +26,25 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.shop.Inventory.Restock;
 
-/** Runs the README's section on a faulty replica in a shell, with one process for each replica. Only the ports differ. */
+/** A group of processes in which replica 3 runs the example {@code TamperedInventory}. {@link TutorialsIT} is the short form. */
+@Tag("nightly")
 class TamperedReplicaIT {
     private static final String PRINTS = "# prints ";
     private static final Duration WAIT_MAX = Duration.ofMinutes(5);
+    private static final List<String> COMMANDS = """
+            ./kingcobra init --replicas 4 --standbys 1 --dir shop --port 7410
+            for id in 0 1 2 4; do ./kingcobra replica --config shop/group.yaml --id $id --service shop.Inventory & done
+            ./kingcobra replica --config shop/group.yaml --id 3 --service inventory=shop.TamperedInventory &
+            ./kingcobra client --config shop/group.yaml --as alice call Restock '{"sku":"tea","amount":5}' # prints {"free":5,"held":0}
+            ./kingcobra reconfigure --config shop/group.yaml await 4 # prints configuration 1 with voters [0, 1, 2, 4]
+            ./kingcobra faults --config shop/group.yaml --proofs proofs # prints replica 3 signed false results ... replaced by standby 4
+            ./kingcobra verify proofs/conviction-1.cbor --config shop/group.yaml # prints VALID ... The group convicted replica 3
+            """.lines().toList();
 
     @TempDir
     private Path folder;
 
     private final List<Process> shells = new ArrayList<>();
-
-    private static List<String> commands() throws IOException {
-        List<String> section = Files.readAllLines(Path.of("../README.md")).stream()
-                .dropWhile(line -> !line.equals("## Catch a faulty replica"))
-                .takeWhile(line -> !line.isEmpty())
-                .toList();
-        assertTrue(section.size() <= 12, section::toString);
-        return section.subList(section.indexOf("```sh") + 1, section.indexOf("```"));
-    }
 
     /** Runs the lines, and leaves their background jobs running. */
     private void type(List<String> lines) throws IOException {
@@ -92,10 +93,10 @@ class TamperedReplicaIT {
     }
 
     @Test
-    void theReadmeConvictsAndReplacesTheTamperedReplica() throws IOException {
-        type(commands());
+    void theGroupConvictsAndReplacesTheTamperedReplica() throws IOException {
+        type(COMMANDS);
         String output = output();
-        List<String> shown = commands().stream()
+        List<String> shown = COMMANDS.stream()
                 .filter(line -> line.contains(PRINTS))
                 .flatMap(line ->
                         List.of(line.substring(line.indexOf(PRINTS) + PRINTS.length())
@@ -119,9 +120,8 @@ class TamperedReplicaIT {
 
     /** One client works without a pause until the standby votes. The test prints how long each step took. */
     @Test
-    @Tag("nightly")
     void noOperationFailsWhileTheTamperedReplicaIsReplaced() throws IOException {
-        type(commands().subList(0, 3));
+        type(COMMANDS.subList(0, 3));
         Awaitility.await().atMost(WAIT_MAX).until(() -> run("status").out().contains("5 of 5 ready"));
         GroupConfig config = GroupConfig.load(config());
         try (Client alice = Clients.connect(config, config.identity("alice"), ClientOptions.DEFAULT)) {

@@ -1,4 +1,4 @@
-/** The README's example services. The launcher can run them: {@code --service org.kingcobra.shop.Inventory}. */
+/** Example services. The launcher can run them: {@code --service org.kingcobra.shop.Inventory}. */
 @NullMarked
 package org.kingcobra.shop;
 
