@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
     <modelVersion>4.0.0</modelVersion>
 
     <groupId>org.kingcobra</groupId>
@@ -98,6 +99,10 @@
         <checkstyle.skip>true</checkstyle.skip>
         <!-- the phase in which cli/server builds its archive -->
         <archive.phase>none</archive.phase>
+        <!-- Maven Central demands a Javadoc jar, so a module with only internal packages sets this to package -->
+        <javadoc.placeholder.phase>none</javadoc.placeholder.phase>
+        <!-- whether Maven knows protoc's output as sources, which only the sources jars need -->
+        <protobuf.registered>false</protobuf.registered>
         <!-- a compiler argument cannot be empty, so this one repeats a default -->
         <errorprone.argument>-implicit:class</errorprone.argument>
         <errorprone.enabled>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.*generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.enabled>
@@ -432,6 +437,18 @@
     </dependencies>
 
     <build>
+        <resources>
+            <resource>
+                <directory>src/main/resources</directory>
+            </resource>
+            <resource>
+                <directory>${maven.multiModuleProjectDirectory}</directory>
+                <targetPath>META-INF</targetPath>
+                <includes>
+                    <include>LICENSE</include>
+                </includes>
+            </resource>
+        </resources>
         <testResources>
             <testResource>
                 <directory>src/test/resources</directory>
@@ -449,7 +466,7 @@
                     <configuration>
                         <protocVersion>${protobuf.version}</protocVersion>
                         <outputDirectory>${project.build.directory}/protobuf</outputDirectory>
-                        <registerAsCompilationRoot>false</registerAsCompilationRoot>
+                        <registerAsCompilationRoot>${protobuf.registered}</registerAsCompilationRoot>
                         <incrementalCompilation>false</incrementalCompilation>
                         <cleanOutputDirectories>true</cleanOutputDirectories>
                     </configuration>
@@ -497,7 +514,7 @@
                     </executions>
                 </plugin>
                 <plugin>
-                    <!-- mvn javadoc:javadoc: a page for every type, and no warning -->
+                    <!-- mvn javadoc:javadoc: a page for every type of the API, and no warning -->
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-javadoc-plugin</artifactId>
                     <version>3.12.0</version>
@@ -506,7 +523,12 @@
                         <failOnWarnings>true</failOnWarnings>
                         <quiet>true</quiet>
                         <sourcepath>${project.basedir}/src/main/java:${project.build.directory}/generated-sources/protobuf</sourcepath>
-                        <excludePackageNames>*.wire:*.wire.*</excludePackageNames>
+                        <excludePackageNames>*.internal:*.internal.*:*.wire:*.wire.*</excludePackageNames>
+                        <!-- the jars are automatic modules, so the sources compile on the class path -->
+                        <legacyMode>true</legacyMode>
+                        <locale>en</locale>
+                        <!-- the default has the inception year and the organization, which this POM lacks -->
+                        <bottom>KingCobra is licensed under the Apache License 2.0.</bottom>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -792,6 +814,112 @@
                 <maven.test.skip>true</maven.test.skip>
                 <spotless.check.skip>true</spotless.check.skip>
             </properties>
+        </profile>
+        <profile>
+            <!-- package adds sources, Javadoc and the archive; verify signs; deploy writes target/bundle and uploads nothing: RELEASING.md -->
+            <id>release</id>
+            <properties>
+                <archive.phase>package</archive.phase>
+                <protobuf.registered>true</protobuf.registered>
+                <maven.test.skip>true</maven.test.skip>
+                <spotless.check.skip>true</spotless.check.skip>
+            </properties>
+            <build>
+                <!-- no file of another build may reach a release -->
+                <directory>${project.basedir}/target/release</directory>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-enforcer-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>fit-to-publish</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>enforce</goal>
+                                </goals>
+                                <configuration>
+                                    <rules>
+                                        <requireReleaseVersion/>
+                                        <requireProperty>
+                                            <property>project.url</property>
+                                            <message>The root POM has no url, and Maven Central demands it. Add it as RELEASING.md describes.</message>
+                                        </requireProperty>
+                                        <requireProperty>
+                                            <property>project.scm.url</property>
+                                            <message>The root POM has no scm element, and Maven Central demands it. Add it as RELEASING.md describes.</message>
+                                        </requireProperty>
+                                        <requireProperty>
+                                            <property>project.developers[0].name</property>
+                                            <message>The root POM has no developer, and Maven Central demands it. Add it as RELEASING.md describes.</message>
+                                        </requireProperty>
+                                    </rules>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-source-plugin</artifactId>
+                        <version>3.3.1</version>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>jar-no-fork</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-jar-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>javadoc-placeholder</id>
+                                <phase>${javadoc.placeholder.phase}</phase>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                                <configuration>
+                                    <classifier>javadoc</classifier>
+                                    <classesDirectory>${maven.multiModuleProjectDirectory}/.mvn/javadoc-placeholder</classesDirectory>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-gpg-plugin</artifactId>
+                        <version>3.2.8</version>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>sign</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-deploy-plugin</artifactId>
+                        <version>3.1.4</version>
+                        <configuration>
+                            <altDeploymentRepository>bundle::file:${maven.multiModuleProjectDirectory}/target/bundle</altDeploymentRepository>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
         <profile>
             <!-- builds and starts applications on common platforms: CONTRIBUTING.md -->

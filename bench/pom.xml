@@ -14,6 +14,11 @@
 
     <properties>
         <module.name>org.kingcobra.bench</module.name>
+        <!-- this module is not published -->
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+        <gpg.skip>true</gpg.skip>
         <!-- The build runs no other module in parallel with this one. -->
         <forkCount>2</forkCount>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>

@@ -15,6 +15,7 @@
 
     <properties>
         <module.name>org.kingcobra.bft.bftsmart</module.name>
+        <javadoc.placeholder.phase>package</javadoc.placeholder.phase>
     </properties>
 
     <dependencies>

@@ -136,6 +136,7 @@
                             </descriptors>
                             <finalName>kingcobra-server-${project.version}</finalName>
                             <appendAssemblyId>false</appendAssemblyId>
+                            <attach>false</attach>
                             <tarLongFileMode>posix</tarLongFileMode>
                         </configuration>
                     </execution>

@@ -7,6 +7,33 @@
         <format>tar.gz</format>
     </formats>
     <baseDirectory>kingcobra</baseDirectory>
+    <!-- These entries give the folders their mode, so that the umask of the installer does not hide them from the service's user. -->
+    <fileSets>
+        <fileSet>
+            <directory>src/archive</directory>
+            <outputDirectory>.</outputDirectory>
+            <directoryMode>0755</directoryMode>
+            <excludes>
+                <exclude>*/**</exclude>
+            </excludes>
+        </fileSet>
+        <fileSet>
+            <directory>src/archive</directory>
+            <outputDirectory>bin</outputDirectory>
+            <directoryMode>0755</directoryMode>
+            <excludes>
+                <exclude>*/**</exclude>
+            </excludes>
+        </fileSet>
+        <fileSet>
+            <directory>src/archive</directory>
+            <outputDirectory>lib</outputDirectory>
+            <directoryMode>0755</directoryMode>
+            <excludes>
+                <exclude>*/**</exclude>
+            </excludes>
+        </fileSet>
+    </fileSets>
     <files>
         <file>
             <source>src/archive/bin/kingcobra</source>
@@ -15,6 +42,10 @@
         </file>
         <file>
             <source>../../LICENSE</source>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>src/archive/THIRD-PARTY.md</source>
             <fileMode>0644</fileMode>
         </file>
     </files>
@@ -29,9 +60,11 @@
                 <exclude>com.google.j2objc:j2objc-annotations</exclude>
                 <exclude>com.google.guava:listenablefuture</exclude>
                 <exclude>org.jspecify:jspecify</exclude>
-                <!-- The archive has native TLS for Linux. Other systems use the TLS of the JRE. -->
-                <exclude>io.netty:netty-tcnative-boringssl-static:jar:osx-*</exclude>
-                <exclude>io.netty:netty-tcnative-boringssl-static:jar:windows-*</exclude>
+                <!-- The server sends metrics as text, and this jar holds the binary format. -->
+                <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>
+                <!-- The archive uses the TLS of the JRE, which is the same on all systems. docs/how-to/deploy.md shows how to add BoringSSL. -->
+                <exclude>io.netty:netty-tcnative-boringssl-static</exclude>
+                <exclude>io.netty:netty-tcnative-classes</exclude>
             </excludes>
         </dependencySet>
     </dependencySets>

@@ -34,6 +34,9 @@ class ArchiveIT {
             Pattern.compile("(org/kingcobra/(bench|sim|planted|workload|demo|picture|mac/economy)"
                     + "|bftsmart|org/(jgrapht|ojalgo|openjdk|apache/parquet))/.*|.*\\.java");
 
+    /** The modules that docs/how-to/deploy.md names. They leave out the compiler and the other tools of a JDK. */
+    private static final String JRE_MODULES = "java.se,jdk.crypto.ec,jdk.management,jdk.net,jdk.unsupported";
+
     private final Path folder;
 
     ArchiveIT(@TempDir Path folder) throws IOException, InterruptedException {
@@ -53,7 +56,7 @@ class ArchiveIT {
                 new ProcessBuilder(folder.resolve("kingcobra/bin/kingcobra").toString()).directory(folder.toFile());
         command.command().addAll(Splitter.on(' ').splitToList(arguments));
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        command.environment().put("KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+        command.environment().put("KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 --limit-modules " + JRE_MODULES);
         return command;
     }
 
@@ -75,6 +78,17 @@ class ArchiveIT {
         }
         assertTrue(jars.size() <= JARS_MAX, jars::toString);
         assertTrue(bytes <= BYTES_MAX, bytes + " bytes");
+    }
+
+    @Test
+    void theListOfLicensesCoversEveryLibrary() throws IOException {
+        String licenses = Files.readString(folder.resolve("kingcobra/THIRD-PARTY.md"));
+        for (Path jar : MoreFiles.listFiles(folder.resolve("kingcobra/lib"))) {
+            try (ZipFile zip = new ZipFile(jar.toFile())) {
+                String library = jar.toFile().getName().replaceFirst("-.*", "-*");
+                assertTrue(zip.getEntry("org/kingcobra/") != null || licenses.contains(library), jar::toString);
+            }
+        }
     }
 
     @Test
