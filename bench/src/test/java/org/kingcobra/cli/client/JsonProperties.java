@@ -34,7 +34,7 @@ class JsonProperties {
         Object value = type.value(random);
         String json = new JsonDecoder(schema).decode(root, type.codec().encode(value));
 
-        ByteString bytes = new JsonEncoder(schema, new AddressBook(Map.of())).encode(root, "Root", json);
+        ByteString bytes = new JsonEncoder(schema, Map.of()).encode(root, "Root", json);
 
         // JSON has one null, so an empty optional within an optional comes back as an empty one.
         Object read = type.codec().decodeRequest(bytes, 2);
