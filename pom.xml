@@ -985,7 +985,7 @@
             </build>
         </profile>
         <profile>
-            <!-- a million transfers, recounted by Apache Spark: docs/how-to/analyse-money.md -->
+            <!-- a million transfers, recounted by Apache Spark: CONTRIBUTING.md -->
             <id>spark</id>
             <modules>
                 <module>bench/spark</module>

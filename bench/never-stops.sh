@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Changes everything about a group of real processes while a client mints coins (docs/how-to/run-a-group.md).
+# Changes everything about a group of real processes while a client mints coins (docs/how-to/reconfigure.md).
 # Fails if one operation fails, or if the final balance differs from the acknowledged operations. Needs openssl.
 #
 # usage: bench/never-stops.sh [upgrade] [certificates] [keys] [host] [grow]    (default: all five)

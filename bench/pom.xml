@@ -193,7 +193,7 @@
             </build>
         </profile>
         <profile>
-            <!-- coverage-guided fuzzing of our decoders: docs/reference/attacks.md -->
+            <!-- coverage-guided fuzzing of our decoders: CONTRIBUTING.md -->
             <id>fuzz</id>
             <properties>
                 <kingcobra.fuzz.seconds>600</kingcobra.fuzz.seconds>

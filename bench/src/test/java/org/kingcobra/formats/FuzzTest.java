@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.client.FuzzedGateway;
 
-/** Every build replays the corpus. The profile {@code fuzz} also lets Jazzer search from it (docs/reference/attacks.md). */
+/** Every build replays the corpus. The profile {@code fuzz} also lets Jazzer search from it (CONTRIBUTING.md). */
 class FuzzTest {
     private static final Path CORPUS = Path.of("src", "test", "resources", "formats", "corpus.txt");
     private static final String SECONDS = "kingcobra.fuzz.seconds";

@@ -38,7 +38,7 @@ import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.shop.Inventory;
 
-/** No wire or disk format changes by accident. After a deliberate change, renew the hashes as docs/reference/formats.md says. */
+/** No wire or disk format changes by accident. After a deliberate change, renew the hashes as CONTRIBUTING.md says. */
 class GoldenFormatsTest {
     private static final Path GOLDEN = Path.of("src", "test", "resources", "formats", "golden.txt");
 
@@ -83,7 +83,7 @@ class GoldenFormatsTest {
         assertEquals(
                 Sets.difference(recorded, lines),
                 Sets.difference(lines, recorded),
-                "a format has changed: undo that, or follow docs/reference/formats.md");
+                "a format has changed: undo that, or follow CONTRIBUTING.md");
     }
 
     private void add(String name, ByteString bytes) {

@@ -1,7 +1,7 @@
 package org.kingcobra.bft;
 
 /**
- * The health and the counters of one replica (docs/how-to/monitor.md). No method waits for the replica's thread.
+ * The health and the counters of one replica (docs/reference/metrics.md). No method waits for the replica's thread.
  * {@code org.kingcobra.bft.metrics.ReplicaMeters} binds them to Micrometer.
  */
 public interface ReplicaMetrics {

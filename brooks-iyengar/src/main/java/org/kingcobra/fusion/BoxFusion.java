@@ -12,7 +12,7 @@ import org.kingcobra.fusion.BoxFusion.BoxResult.Tightness;
 import org.kingcobra.fusion.BoxFusion.BoxResult.TooFewReadings;
 
 /**
- * Fuses boxes: a point qualifies if at least N - tau boxes contain it (FUSION 5). A sensor whose box is not in the list
+ * Fuses boxes: a point qualifies if at least N - tau boxes contain it (docs/explanation/fusion.md, section 5). A sensor whose box is not in the list
  * is absent, and counts against tau.
  */
 public final class BoxFusion {

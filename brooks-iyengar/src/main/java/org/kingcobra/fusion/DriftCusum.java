@@ -1,7 +1,7 @@
 package org.kingcobra.fusion;
 
 /**
- * Page's two-sided cumulative sum of one sensor's deviations from the others (Page 1954; FUSION 8). It finds a bias
+ * Page's two-sided cumulative sum of one sensor's deviations from the others (Page 1954; docs/explanation/fusion.md, section 8). It finds a bias
  * that is too small to leave the regions. Both sums are in millionths of a half-width of the sensor's reading.
  *
  * <p>Drift is a hint for the channel's owner, not an offence. An interval may hold the true value anywhere, and a

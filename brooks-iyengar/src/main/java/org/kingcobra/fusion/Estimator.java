@@ -1,7 +1,7 @@
 package org.kingcobra.fusion;
 
 /**
- * The method that derives a point estimate from a round. No estimate is ever grounds for an accusation (FUSION 4.4).
+ * The method that derives a point estimate from a round. No estimate is ever grounds for an accusation (docs/explanation/fusion.md, section 4.4).
  *
  * <p>A machine that acts on the value should use {@link #BOUNDS_MIDPOINT}: faulty sensors cannot move it further from
  * the truth than an honest sensor may be. {@link #errorMax} has the limit of each estimator.
@@ -26,7 +26,7 @@ public enum Estimator {
 
     /**
      * How far the exact estimate can be from the true value while at most tau sensors are faulty or missing, in
-     * half-widths of the widest honest reading. The bound is proven and tight (FUSION 4.4).
+     * half-widths of the widest honest reading. The bound is proven and tight (docs/explanation/fusion.md, section 4.4).
      */
     public Fraction errorMax(FusionParameters parameters) {
         long tau = parameters.tau();

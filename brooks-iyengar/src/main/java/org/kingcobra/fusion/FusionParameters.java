@@ -4,7 +4,7 @@ package org.kingcobra.fusion;
  * How many sensors a channel has, and how many of them may be faulty ({@code tau}). This bound on sensors has nothing
  * to do with the bound on faulty replicas.
  *
- * <p>{@code 2 * tau < sensors} always holds: otherwise the fused bounds need not lie in any honest interval (FUSION 4).
+ * <p>{@code 2 * tau < sensors} always holds: otherwise the fused bounds need not lie in any honest interval (docs/explanation/fusion.md, section 4).
  */
 public record FusionParameters(int sensors, int tau) {
     /** The most sensors of one channel, which keeps every weight and denominator well within a {@code long}. */

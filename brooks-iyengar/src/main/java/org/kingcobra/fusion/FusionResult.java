@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The result of one round. The outcomes are tested in the order of {@link Outcome}, and exactly one holds. */
 public sealed interface FusionResult {
-    /** The name of each kind of result, in the order in which they are tested (FUSION 7). */
+    /** The name of each kind of result, in the order in which they are tested (docs/explanation/fusion.md, section 7). */
     enum Outcome {
         TOO_FEW_READINGS,
         ASSUMPTION_VIOLATED,

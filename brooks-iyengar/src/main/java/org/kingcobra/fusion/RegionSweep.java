@@ -9,7 +9,7 @@ import org.kingcobra.fusion.FusionResult.Region;
  *
  * <p>Let {@code slack} be tau minus the missing readings. A point qualifies if and only if at most {@code slack}
  * endpoints exclude it (a low above it or a high below it), so the {@code slack + 1} largest lows and smallest highs
- * decide everything (FUSION 4.1), and no qualifying point lies outside
+ * decide everything (docs/explanation/fusion.md, section 4.1), and no qualifying point lies outside
  * {@code F = [smallest of those lows, largest of those highs]}.
  */
 final class RegionSweep {

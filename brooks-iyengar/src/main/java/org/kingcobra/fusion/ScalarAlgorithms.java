@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * Algorithms related to Brooks-Iyengar, for comparison on the same readings. Some of them can lose the true value
- * (FUSION 2). The library bases no decision on them.
+ * (docs/explanation/fusion.md, section 2). The library bases no decision on them.
  */
 public final class ScalarAlgorithms {
     private ScalarAlgorithms() {}

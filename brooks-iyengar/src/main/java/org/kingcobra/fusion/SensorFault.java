@@ -1,6 +1,6 @@
 package org.kingcobra.fusion;
 
-/** The classes of evidence against a sensor, strongest first (FUSION 7). */
+/** The classes of evidence against a sensor, strongest first (docs/explanation/fusion.md, section 7). */
 public enum SensorFault {
     /** Two different signed readings for one round: a proof for any tau. */
     EQUIVOCATION,

@@ -4,8 +4,7 @@
  * {@link org.kingcobra.fusion.FusionScratch} and {@link org.kingcobra.fusion.FusionWindow}. The package uses only
  * {@code java.base}, and no clock, thread, random source or file.
  *
- * <p>Start with {@link org.kingcobra.fusion.BrooksIyengar}. {@code docs/explanation/fusion.md} states and derives the guarantees,
- * and "FUSION 4" in a comment refers to its section 4.
+ * <p>Start with {@link org.kingcobra.fusion.BrooksIyengar}. {@code docs/explanation/fusion.md} states and derives the guarantees.
  */
 @NullMarked
 package org.kingcobra.fusion;

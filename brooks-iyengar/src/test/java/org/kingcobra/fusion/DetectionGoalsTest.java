@@ -9,7 +9,7 @@ import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
-/** The goals of FUSION 8.2, seeded: noise of one sigma cut off at three, intervals of three sigma, truth 0. */
+/** The goals of docs/explanation/fusion.md, section 8.2, seeded: noise of one sigma cut off at three, intervals of three sigma, truth 0. */
 class DetectionGoalsTest {
     private static final long SIGMA = 1_000_000;
 
@@ -193,7 +193,8 @@ class DetectionGoalsTest {
         assertTrue(found.honest() <= 0.005, found.toString());
     }
 
-    // FUSION 8.1, last table: the published estimator is the worst of all under a colluding bias of four sigma
+    // docs/explanation/fusion.md, section 8.1, last table: the published estimator is the worst of all under a
+    // colluding bias of four sigma
     @Test
     void colludingFaultySensorsHurtThePublishedEstimatorMost() {
         assertEquals(1.35, new Fleet(16, 51).rms(Estimator.BI_MIDPOINT, 4, 20_000), 0.05);

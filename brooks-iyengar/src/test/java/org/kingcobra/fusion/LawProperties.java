@@ -20,7 +20,7 @@ import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Region;
 import org.kingcobra.fusion.Samples.Sample;
 
-/** The laws of any round, with any faulty sensors. The numbers are those of FUSION 12. */
+/** The laws of any round, with any faulty sensors. The numbers are those of docs/explanation/fusion.md, section 12. */
 class LawProperties {
     @Provide
     Arbitrary<Sample> samples() {

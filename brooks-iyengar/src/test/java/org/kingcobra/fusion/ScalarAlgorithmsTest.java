@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.fusion.ScalarAlgorithms.Overlap;
 
-/** The tables of FUSION 6 for the related algorithms. */
+/** The tables of docs/explanation/fusion.md, section 6 for the related algorithms. */
 class ScalarAlgorithmsTest {
     private static final List<Fraction> E1 = decimals("4.7", "1.6", "3.0", "1.8", "3.0");
     private static final List<Fraction> E3 = decimals("4.7", "1.6", "3.0", "1.8", "2.5");

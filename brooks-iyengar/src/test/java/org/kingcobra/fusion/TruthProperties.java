@@ -19,7 +19,7 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Samples.Sample;
 import org.kingcobra.fusion.Samples.Witnesses;
 
-/** The guarantees while at most tau sensors miss the true value 0 (FUSION 12), and those that remain beyond tau. */
+/** The guarantees while at most tau sensors miss the true value 0 (docs/explanation/fusion.md, section 12), and those that remain beyond tau. */
 class TruthProperties {
     /** The views of two processors: the same honest sensors, and faulty ones that send each another reading. */
     record Views(Witnesses first, Witnesses second) {}

@@ -26,7 +26,7 @@ import org.kingcobra.bft.ReplicaMetrics.Phase;
 
 /**
  * Binds a replica to Micrometer: {@code new ReplicaMeters(server.metrics()).bindTo(registry)}. The application supplies
- * {@code io.micrometer:micrometer-core}. Every meter has the tag {@code replica}; docs/how-to/monitor.md lists them.
+ * {@code io.micrometer:micrometer-core}. Every meter has the tag {@code replica}; docs/reference/metrics.md lists them.
  */
 public final class ReplicaMeters implements MeterBinder {
     private final ReplicaMetrics metrics;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One running client of an identity. Each instance has its own operation numbers and floor, so several processes can
- * use one key at the same time (docs/explanation/protocol.md, "Instances").
+ * use one key at the same time (docs/explanation/clients.md, "Instances").
  *
  * @param id 64 bits that the client draws at random when it starts. Replicas use 0
  */

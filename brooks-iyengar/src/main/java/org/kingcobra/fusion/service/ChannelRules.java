@@ -66,7 +66,7 @@ public record ChannelRules(
                 sensors.stream().map(Sensor::id).distinct().count() == count
                         && sensors.stream().map(Sensor::name).distinct().count() == count,
                 "expected each sensor's key and name once");
-        // With 2 * tau >= N the fused bounds would promise nothing (FUSION 4).
+        // With 2 * tau >= N the fused bounds would promise nothing (docs/explanation/fusion.md, section 4).
         checkArgument(
                 FusionParameters.check(count, tau) == FusionParameters.Status.LEGAL,
                 "expected a tau from 0 and below half of the %s sensors, got %s",
@@ -146,7 +146,7 @@ public record ChannelRules(
 
     /**
      * The limits on a sensor's intervals, in whole units of the channel. The maximum width excludes free riders, whose
-     * intervals are too wide ever to be wrong (FUSION 11.2).
+     * intervals are too wide ever to be wrong (docs/explanation/fusion.md, section 11.2).
      */
     public record ReadingLimits(long validMin, long validMax, long minWidth, long maxWidth) {
         /** How a reading breaks the limits, in the order in which it is tested. */

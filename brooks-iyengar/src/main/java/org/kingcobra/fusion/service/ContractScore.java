@@ -6,7 +6,7 @@ import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
 
 /**
- * The sequential test of one sensor's contract (FUSION 8). A sensor misses in a round if its reading meets no
+ * The sequential test of one sensor's contract (docs/explanation/fusion.md, section 8). A sensor misses in a round if its reading meets no
  * qualifying point. Four misses close together raise an alarm, and the alarm lasts until the score is 0 again.
  *
  * <p>While at most tau sensors are faulty, a sensor whose interval holds the truth never misses. A sensor that misses

@@ -8,7 +8,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * Proof that a sensor signed one interval to a receiver, while another one counted in the group (FUSION 7, class 1). A
+ * Proof that a sensor signed one interval to a receiver, while another one counted in the group (docs/explanation/fusion.md, section 7, class 1). A
  * second reading that only the group has seen is not such a proof. The group refuses it, and it harms nobody.
  *
  * <p>Anybody can verify the signature offline. Only the group vouches for the ordered reading, so the proof is valid

@@ -9,7 +9,7 @@ import org.kingcobra.bft.EvidenceClass;
  * @param bytes an encoded {@link EquivocationProof} or {@link ContractEvidence}, as the kind says
  */
 public record SensorEvidence(AccusationKind kind, long round, ByteString bytes) {
-    /** The offence of a sensor, with the strength of its evidence (FUSION 7). There are no other offences. */
+    /** The offence of a sensor, with the strength of its evidence (docs/explanation/fusion.md, section 7). There are no other offences. */
     public enum AccusationKind {
         /**
          * The sensor signed one reading to a receiver and submitted another to the group: {@link EquivocationProof}.

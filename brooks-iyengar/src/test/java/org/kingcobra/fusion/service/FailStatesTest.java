@@ -30,7 +30,7 @@ import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
-/** The fail states of FUSION 11.5 that {@link ChannelsTest} does not cover as refused configurations. */
+/** The fail states of docs/explanation/fusion.md, section 11.5 that {@link ChannelsTest} does not cover as refused configurations. */
 class FailStatesTest {
     @Test
     void fewerThanNMinusTauReadings() {
@@ -161,7 +161,8 @@ class FailStatesTest {
 
     @Test
     void moreThanTauFaultySensorsNeverCrashAReplica() {
-        // FUSION 8.2 g; G10: two faulty sensors collude and frame the honest one, which is why class 3 is no proof
+        // docs/explanation/fusion.md, section 8.2 g; G10: two faulty sensors collude and frame the honest one, which is
+        // why class 3 is no proof
         FusionRig rig = FusionRig.of(3, 1);
         rig.submitAll(0, interval(0, 2), interval(3, 5), interval(4, 6));
         Fused fused = (Fused) rig.closed(0);

@@ -170,7 +170,7 @@ class HonestSensorsTest {
                 drifted::toString); // the rooms differ: reported to the owner, and held against nobody
     }
 
-    /** Each row of the table in FUSION 9: the half-width, then the rounds that fuse by themselves and in a channel, and the alarmed sensors. */
+    /** Each row of the table in docs/explanation/fusion.md, section 9: the half-width, then the rounds that fuse by themselves and in a channel, and the alarmed sensors. */
     @ParameterizedTest
     @ValueSource(strings = {"0.5", "2", "3.55", "5", "6", "6.6", "6.65"})
     @Tag("full")

@@ -1,5 +1,5 @@
 /**
- * Admission by progress: the pending envelopes, and the order in which they are served (docs/explanation/protocol.md, "Admission").
+ * Admission by progress: the pending envelopes, and the order in which they are served (docs/explanation/admission.md).
  * The package knows no message, no membership and no clock. {@code RequestPool} is its only entry point.
  */
 @NullMarked

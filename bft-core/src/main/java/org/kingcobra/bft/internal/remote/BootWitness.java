@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distinguishes a first boot from a lost folder by asking the peers (docs/how-to/run-a-group.md). No local file can tell, because a
+ * Distinguishes a first boot from a lost folder by asking the peers (docs/explanation/network.md). No local file can tell, because a
  * restored or read-only configuration looks the same both times. {@link BootPoll} has the rules, and this class the files.
  *
  * <p>Its record, {@code boots/record}, also names the history that the folder belongs to.

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the history of a replica on the network, and compares it with those of its peers (docs/how-to/run-a-group.md). A replica
+ * Finds the history of a replica on the network, and compares it with those of its peers (docs/explanation/network.md). A replica
  * without one joins that of its peers. If they have none either, they found one together. All methods are for any thread.
  */
 final class HistoryWatch implements Founding.Io {

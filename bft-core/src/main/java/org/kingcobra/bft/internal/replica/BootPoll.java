@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * Distinguishes a first boot from a lost folder by the answers of the peers (docs/how-to/run-a-group.md). It is pure, and not
+ * Distinguishes a first boot from a lost folder by the answers of the peers (docs/explanation/network.md). It is pure, and not
  * thread-safe.
  *
  * <p>Each new folder draws and signs a token. Each replica stores the first token that it sees of every peer. A boot is

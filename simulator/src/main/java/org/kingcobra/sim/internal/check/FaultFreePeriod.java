@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.pool.EnvelopeWork;
 public record FaultFreePeriod(long untilMicros, long linkMicros, long stepNanos) {
     public static final FaultFreePeriod NONE = new FaultFreePeriod(0, 0, 0);
 
-    /** The protocol promises that a batch works no longer (docs/explanation/protocol.md, "Admission"). A longer one excuses nothing. */
+    /** The protocol promises that a batch works no longer (docs/explanation/admission.md). A longer one excuses nothing. */
     private static final long BATCH_WORK_MICROS_MAX = 48_000;
 
     /** Frames, signatures, syncs and a preempted thread, for one batch. */
