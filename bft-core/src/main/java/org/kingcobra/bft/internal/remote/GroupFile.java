@@ -45,7 +45,7 @@ import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 /** Reads and writes {@code group.yaml}. Every scalar is read as text, and an unknown field is an error. */
 final class GroupFile {
     private static final String HEADER = """
-# A KingCobra group (docs/how-to/run-a-group.md). This file holds no secret.
+# A KingCobra group (docs/network.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
 """;
 
