@@ -57,6 +57,7 @@ class CliReferenceTest {
     }
 
     private static String section(CommandSpec command, String level) {
+        command.usageMessage().abbreviateSynopsis(true).width(200);
         String synopsis = help(command).synopsis(0);
         return "\n" + level + " " + command.qualifiedName().replaceFirst("^kingcobra ", "") + "\n"
                 + paragraph(command.usageMessage().description())
@@ -82,6 +83,7 @@ class CliReferenceTest {
         String rows = Stream.<ArgSpec>concat(command.positionalParameters().stream(), command.options().stream())
                 .filter(argument -> !argument.hidden() && !isHelp(argument))
                 .map(argument -> "| `" + label(argument).replace("|", "\\|") + "` | "
+                        + (argument.isOption() && argument.required() && argument.group() == null ? "required: " : "")
                         + inOneLine(argument.description()).replace("|", "\\|") + " |\n")
                 .collect(joining());
         return rows.isEmpty() ? "" : "\n| argument | meaning |\n|---|---|\n" + rows;

@@ -85,7 +85,7 @@ class PagesTest {
         Set<String> names = FILES.keySet().stream().map(PagesTest::name).collect(toSet());
         Predicate<Path> mayCite =
                 file -> mentions(file, ".md") || mentions(file, "MISSION") || mentions(file, "shared/");
-        String paper = "\\b([A-Z][A-Z_]+\\.md|MISSION|shared/(?:design|papers))\\b";
+        String paper = "\\b([A-Z][A-Z_-]+\\.md|MISSION|shared/(?:design|papers))\\b";
         assertEquals("", find(mayCite, text -> text, paper, (file, found) -> !names.contains(found)));
     }
 
