@@ -76,6 +76,8 @@ public final class HttpApi {
     /** A new version of a service is served this much later. */
     private static final Duration SCHEMA_LIFETIME = Duration.ofSeconds(1);
 
+    private static final int PARAMETERS_MAX = 1_024;
+
     private static final Pattern LOOPBACK_HOST = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?");
 
     /** The connection of a request, which takes either one response or a stream of events. */
@@ -110,6 +112,8 @@ public final class HttpApi {
     private final Semaphore parsers = new Semaphore(2);
 
     /**
+     * An API whose calls the client signs.
+     *
      * @param names that a caller may write in place of a key
      * @param token that each request must bring. Without one, a request must name a loopback host
      * @param onEnded is called when a request finds that the client has ended for good
@@ -208,8 +212,12 @@ public final class HttpApi {
 
     private void route(HttpRequest request, ByteString body, Exchange exchange)
             throws HttpProblem, InterruptedException {
-        QueryStringDecoder uri =
-                QueryStringDecoder.builder().semicolonIsNormalChar(true).build(request.uri());
+        QueryStringDecoder uri = new QueryStringDecoder(
+                request.uri(),
+                StandardCharsets.UTF_8,
+                /* hasPath= */ true,
+                PARAMETERS_MAX,
+                /* semicolonIsNormalChar= */ true);
         HttpRoutes known = routes();
         Entry entry = known.byPath().get(uri.path());
         boolean isDescription = uri.path().equals("/openapi.json");

@@ -14,10 +14,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -81,8 +79,11 @@ public final class HttpListener implements AutoCloseable {
     private final HttpApi api;
     private final Limits limits;
     private final Consumer<String> log;
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("kingcobra-http", true), NioIoHandler.newFactory());
+
+    @SuppressWarnings("deprecation") // Its successor is missing in Netty 4.1, which Spring Boot 3.5 chooses.
+    private final EventLoopGroup loop =
+            new io.netty.channel.nio.NioEventLoopGroup(1, new DefaultThreadFactory("kingcobra-http", true));
+
     private final ExecutorService calls =
             Executors.newCachedThreadPool(new DefaultThreadFactory("kingcobra-http-call", true));
     private final RateLimiter complaints = RateLimiter.create(0.1);

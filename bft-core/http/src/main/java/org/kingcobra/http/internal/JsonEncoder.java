@@ -70,7 +70,7 @@ public final class JsonEncoder {
     private final ApiSchema schema;
     private final Map<String, ClientId> names;
 
-    /** @param names that the JSON may have in place of a key */
+    /** An encoder for JSON that may have these names in place of keys. */
     public JsonEncoder(ApiSchema schema, Map<String, ClientId> names) {
         this.schema = schema;
         this.names = names;

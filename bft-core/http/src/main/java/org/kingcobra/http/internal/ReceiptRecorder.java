@@ -25,7 +25,11 @@ public final class ReceiptRecorder implements Client {
     private String obstacle = "the command ended before the group was asked";
     private int queries;
 
-    /** @param recordsQueries false for a verb whose queries only prepare its command */
+    /**
+     * Wraps a client.
+     *
+     * @param recordsQueries false for a verb whose queries only prepare its command
+     */
     public ReceiptRecorder(Client client, boolean recordsQueries) {
         this.client = client;
         this.recordsQueries = recordsQueries;

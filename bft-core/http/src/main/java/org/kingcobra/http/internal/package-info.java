@@ -1,4 +1,4 @@
-/** Typed services as HTTP and JSON. The command line shares the JSON codec. It is no API. */
+/** The implementation of the HTTP gateway. The command line shares its JSON codec. */
 @NullMarked
 package org.kingcobra.http.internal;
 

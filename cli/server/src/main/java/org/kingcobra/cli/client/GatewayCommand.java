@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.http.internal.HttpListener;
+import org.kingcobra.http.HttpGateway;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -86,7 +85,7 @@ public final class GatewayCommand implements Callable<Integer> {
         Set<Verb> allowed;
         Optional<InetSocketAddress> address;
         Optional<BrokerBridge.Connector> connector;
-        Optional<HttpOptions.Opener> web;
+        Optional<HttpGateway.Builder> web;
         try {
             checkArgument(
                     consumers >= 1 && consumers <= CONSUMERS_MAX,
@@ -110,7 +109,7 @@ public final class GatewayCommand implements Callable<Integer> {
                     + " signs for every sender"
                     + (address.isPresent() || connector.isPresent() ? ": " + Verb.words(allowed) : ""));
             try (LineServer server = address.isPresent() ? serve(client, address.get()) : null;
-                    HttpListener listener = web.isPresent() ? serve(client, web.get()) : null;
+                    HttpGateway listener = web.isPresent() ? serve(client, web.get()) : null;
                     BrokerBridge bridge = connector
                             .map(to -> new BrokerBridge(client, to, queue, consumers, this::log))
                             .orElse(null)) {
@@ -189,14 +188,21 @@ public final class GatewayCommand implements Callable<Integer> {
         }
     }
 
-    /** HTTP reaches every typed command, and so the authority's too. */
-    private HttpListener serve(TextClient client, HttpOptions.Opener web) throws UsageException {
-        if (AddressBook.hex(client.client().id())
-                .equals(connection.config().services().get(StandardServices.AUTHORITY))) {
-            throw new UsageException(
-                    "every HTTP caller would act as the authority: give the gateway another key with --as");
+    /** A temporary key may not command, and gets only queries and events. */
+    private HttpGateway serve(TextClient client, HttpGateway.Builder web) throws UsageException {
+        try {
+            HttpGateway gateway = web.group(connection.config())
+                    .commands(connection.signer != null)
+                    .log(this::log)
+                    .onClientEnded(client.ended()::complete)
+                    .start(client.client());
+            announce("gateway serves " + gateway.url() + "/openapi.json");
+            return gateway;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(e.getMessage() + " with --as");
+        } catch (IOException e) {
+            throw new UsageException(e.getMessage() + ". Choose another --http");
         }
-        return web.open(client, connection.signer != null, this::log, this::announce);
     }
 
     private void announce(String line) {
