@@ -23,6 +23,7 @@
         <module>bft-core</module>
         <module>bft-core/bftsmart</module>
         <module>bft-core/http</module>
+        <module>bft-core/spring-boot</module>
         <module>brooks-iyengar</module>
         <module>mac-state</module>
         <module>mac-state/economy</module>
@@ -137,6 +138,11 @@
             <dependency>
                 <groupId>org.kingcobra</groupId>
                 <artifactId>bft-http</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
+                <artifactId>kingcobra-spring-boot-starter</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

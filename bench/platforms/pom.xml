@@ -32,6 +32,10 @@
             <groupId>org.kingcobra</groupId>
             <artifactId>simulator</artifactId>
         </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>kingcobra-spring-boot-starter</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

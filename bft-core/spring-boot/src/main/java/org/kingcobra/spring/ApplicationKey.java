@@ -1,0 +1,53 @@
+package org.kingcobra.spring;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.crypto.KeyFiles;
+import org.kingcobra.bft.model.Identity;
+
+/** The key of an application that embeds a group. It lies in the group's folder, beside the keys of the replicas. */
+final class ApplicationKey {
+    static final String FILE = "application.p12";
+
+    /** File permissions protect the key, as they protect those of the replicas. */
+    private static final String PASSWORD = "kingcobra";
+
+    private ApplicationKey() {}
+
+    /** Reads the key. The first start creates it, before the group. */
+    static Identity in(Path folder) {
+        Path file = folder.resolve(FILE);
+        try {
+            if (!Files.exists(file)) {
+                if (Files.exists(folder.resolve("replica-0"))) {
+                    throw new SetupException(
+                            "The folder " + folder + " holds a group, but not the application's key " + FILE + ".",
+                            "Restore that file, or declare the key as a bean of the type Identity.");
+                }
+                create(folder, file);
+            }
+            return KeyFiles.read(file, PASSWORD.toCharArray());
+        } catch (IOException | KeyFiles.KeyFileException e) {
+            throw new SetupException(
+                    "The application's key " + file + " cannot be used: " + e + ".",
+                    "Check kingcobra.embedded.folder.",
+                    e);
+        }
+    }
+
+    /** A crash leaves a whole key or none. */
+    private static void create(Path folder, Path file) throws IOException, KeyFiles.KeyFileException {
+        Files.createDirectories(folder);
+        Identity key = Identities.generate();
+        Path draft = folder.resolve(FILE + "." + key.id().abbreviated());
+        KeyFiles.write(draft, key, PASSWORD.toCharArray());
+        try (FileChannel written = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+            written.force(true);
+        }
+        Files.move(draft, file);
+    }
+}

@@ -1,0 +1,87 @@
+package org.kingcobra.spring;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.spring.KingCobraProperties.Mode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+
+/** The beans of an application that runs a whole group. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnMode(Mode.EMBEDDED)
+final class EmbeddedConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedConfiguration.class);
+
+    /** The key lasts as long as the state, in which it may own things. */
+    @Bean
+    @ConditionalOnMissingBean
+    Identity kingcobraIdentity(GroupOptions options) {
+        return options.folder().map(folder -> ApplicationKey.in(folder.path())).orElseGet(Identities::generate);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    GroupOptions kingcobraGroupOptions(KingCobraProperties properties, ClientOptions client) {
+        GroupOptions options =
+                GroupOptions.DEFAULT.withClient(client).withSettings(ReplicaSettings.engine(properties.engine()));
+        String folder = properties.embedded().folder();
+        if (folder == null) {
+            return options;
+        } else if (folder.isBlank()) {
+            throw new SetupException(
+                    "The property kingcobra.embedded.folder is empty.", "Name a folder, or remove the property.");
+        }
+        return SetupException.checked(
+                "kingcobra.embedded.folder and kingcobra.engine.durability",
+                () -> options.withFolder(Path.of(folder), properties.engine().durability()));
+    }
+
+    @Bean
+    @Lazy(false)
+    @ConditionalOnMissingBean
+    ReplicaGroup kingcobraGroup(
+            KingCobraProperties properties, GroupOptions options, Identity identity, ObjectProvider<Mount> services) {
+        Mount[] mounts = ReplicaSettings.mounts(
+                services, () -> Optional.of(IdempotencyService.mount(identity.id(), List.of(identity.id()))));
+        int replicas = properties.embedded().replicas();
+        ReplicaGroup group = SetupException.checked(
+                "the Mount beans and the properties under kingcobra.embedded",
+                () -> Replicas.embedded(replicas, options, mounts));
+        options.folder()
+                .ifPresentOrElse(
+                        folder -> LOG.info(
+                                "An embedded group of {} replicas runs in {}",
+                                replicas,
+                                folder.path().toAbsolutePath()),
+                        () -> LOG.warn(
+                                "The embedded group loses its state when the application stops. Set kingcobra.embedded.folder to keep it"));
+        return group;
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Client kingcobraClient(ReplicaGroup group, Identity identity, GroupOptions options) {
+        return new TrackedClient(group.client(identity), options.client());
+    }
+
+    @Bean
+    LocalReplicas kingcobraLocalReplicas(ReplicaGroup group, ApplicationContext context) {
+        return LocalReplicas.of(group, context);
+    }
+}

@@ -1,0 +1,44 @@
+package org.kingcobra.spring;
+
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+
+/**
+ * Provides a {@link Client}, and runs the services that the application declares as {@link Mount} beans
+ * (docs/how-to/use-spring-boot.md). A bean of the application replaces the starter's bean of the same type.
+ *
+ * <p>The application stops in this order: the web server and the {@link KingCobraHttpServer}, the beans that use the
+ * client, the client, and the replicas.
+ */
+@AutoConfiguration
+@EnableConfigurationProperties(KingCobraProperties.class)
+@Import({EmbeddedConfiguration.class, NetworkConfiguration.class, ActuatorConfiguration.class})
+public final class KingCobraAutoConfiguration {
+    KingCobraAutoConfiguration() {}
+
+    @Bean
+    @ConditionalOnMissingBean
+    ClientOptions kingcobraClientOptions(KingCobraProperties properties) {
+        return ClientOptions.DEFAULT.withTimeouts(
+                ClientOptions.DEFAULT.retryMillis(),
+                SetupException.millis(properties.client().timeout(), "kingcobra.client.timeout"));
+    }
+
+    @Bean
+    KingCobraHttpServer kingcobraHttpServer(
+            KingCobraProperties properties,
+            ObjectProvider<Client> client,
+            ObjectProvider<GroupConfig> config,
+            ObjectProvider<SslBundles> bundles) {
+        return new KingCobraHttpServer(properties.http(), client, config, bundles);
+    }
+}

@@ -1,0 +1,123 @@
+package org.kingcobra.spring;
+
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Durability;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.format.annotation.DateTimeFormat;
+
+/**
+ * The properties under {@code kingcobra}. An unknown property ends the start. A relative path begins at the working directory.
+ *
+ * @param mode Whether the application runs a whole group, one replica of a group, or only a client.
+ * @param config The path of the group.yaml. A replica and a client need it.
+ * @param keys The folder of the key files. The default is the folder of the group.yaml.
+ * @param client The application's client.
+ * @param embedded The group of the mode embedded.
+ * @param replica The replica of the mode replica.
+ * @param engine The settings of all replicas in this application.
+ * @param http The HTTP gateway.
+ */
+@ConfigurationProperties(prefix = "kingcobra", ignoreUnknownFields = false)
+public record KingCobraProperties(
+        @DefaultValue("embedded") Mode mode,
+        @Nullable String config,
+        @Nullable String keys,
+        @DefaultValue ClientProperties client,
+        @DefaultValue EmbeddedProperties embedded,
+        @DefaultValue ReplicaProperties replica,
+        @DefaultValue EngineProperties engine,
+        @DefaultValue HttpProperties http) {
+
+    /** The part of a group that runs in the application. Each mode has a client. */
+    public enum Mode {
+        /** All replicas run in this application. */
+        EMBEDDED,
+        /** One replica of a group on several machines runs in this application. */
+        REPLICA,
+        /** The application only calls a group. */
+        CLIENT
+    }
+
+    /**
+     * The properties under {@code kingcobra.client}.
+     *
+     * @param key The name of the key that signs the calls, which is NAME.p12 in the key folder. A replica and a client need it.
+     * @param timeout How long a call waits for the group.
+     * @param probeInterval The time between two reads that check the group for health and meters.
+     */
+    public record ClientProperties(
+            @Nullable String key,
+            @DefaultValue("15s") Duration timeout,
+            @DefaultValue("5s") Duration probeInterval) {}
+
+    /**
+     * The properties under {@code kingcobra.embedded}.
+     *
+     * @param replicas The number of replicas. A group of 3f+1 tolerates f faulty ones.
+     * @param folder The folder of the group's state and keys. Without it, the state is lost when the application stops.
+     */
+    public record EmbeddedProperties(
+            @DefaultValue("4") int replicas, @Nullable String folder) {}
+
+    /**
+     * The properties under {@code kingcobra.replica}.
+     *
+     * @param id The replica's id. A replica needs it.
+     * @param key The name of the voting key, which is NAME.p12 in the key folder. The default is replica-ID.
+     * @param data The folder of the log and the state. The default is replica-ID in the key folder.
+     * @param listen The HOST:PORT to bind. The default is the port of the replica's address in the group.yaml.
+     * @param tls The folder of tls.crt and tls.key. The default is a generated certificate.
+     */
+    public record ReplicaProperties(
+            @Nullable Integer id,
+            @Nullable String key,
+            @Nullable String data,
+            @Nullable String listen,
+            @Nullable String tls) {}
+
+    /**
+     * The properties under {@code kingcobra.engine}.
+     *
+     * @param durability Whether a vote waits for the disk (durable) or not (async).
+     * @param leaderTimeout How long a request may be pending before the leader is suspected.
+     * @param leaderTerm How long each leader serves. Give all replicas the same value.
+     * @param formatVersion The newest wire and log format to use. The default is the newest one of this release.
+     * @param confirmDate Today's date as YYYY-MM-DD. It is needed after the group was stopped for more than 21 days.
+     */
+    public record EngineProperties(
+            @DefaultValue("durable") Durability durability,
+            @DefaultValue("1s") Duration leaderTimeout,
+            @DefaultValue("5s") Duration leaderTerm,
+            @Nullable Integer formatVersion,
+
+            @DateTimeFormat(iso = DateTimeFormat.ISO.DATE) @Nullable
+            LocalDate confirmDate) {}
+
+    /**
+     * The properties under {@code kingcobra.http}.
+     *
+     * @param port The port that serves the typed services as HTTP and JSON. With 0 it is any free port, and with -1 the gateway is off.
+     * @param address The address to bind. An address beyond loopback needs an SSL bundle and a token.
+     * @param services The names of the services to serve. The default is all typed services.
+     * @param token The bearer token that callers must send. It has at least 16 characters.
+     * @param sslBundle The name of the SSL bundle for HTTPS.
+     */
+    public record HttpProperties(
+            @DefaultValue("-1") int port,
+            @DefaultValue("127.0.0.1") String address,
+            @DefaultValue List<String> services,
+            @Nullable String token,
+            @Nullable String sslBundle) {
+
+        /** The text leaves out the token. */
+        @Override
+        public String toString() {
+            return "HttpProperties[port=" + port + ", address=" + address + ", services=" + services + ", sslBundle="
+                    + sslBundle + "]";
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package org.kingcobra.spring;
+
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.spring.KingCobraProperties.Mode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+
+/** The beans of an application that calls a group on several machines, and perhaps runs one of its replicas. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnMode({Mode.REPLICA, Mode.CLIENT})
+final class NetworkConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkConfiguration.class);
+
+    /** The setting of group.yaml with the keys that may use request ids. {@code kingcobra init} writes it. */
+    private static final String KEYS_WITH_IDS = "keysWithRequestIds";
+
+    @Bean
+    @ConditionalOnMissingBean
+    GroupConfig kingcobraGroupConfig(KingCobraProperties properties) {
+        String file = SetupException.required(
+                properties.config(), "kingcobra.config", "the path of the group.yaml that 'kingcobra init' writes");
+        GroupConfig config = SetupException.checked("kingcobra.config", () -> GroupConfig.load(Path.of(file)));
+        return properties.keys() == null ? config : config.withKeyFolder(Path.of(properties.keys()));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Identity kingcobraIdentity(KingCobraProperties properties, GroupConfig config) {
+        String name = SetupException.required(
+                properties.client().key(),
+                "kingcobra.client.key",
+                "the name of a key file in " + config.keyFolder() + ", without .p12");
+        return key(config, name, "kingcobra.client.key");
+    }
+
+    private static Identity key(GroupConfig config, String name, String property) {
+        return SetupException.checked(
+                property + ", kingcobra.keys and " + GroupConfig.PASSWORD_VARIABLE, () -> config.identity(name));
+    }
+
+    @Bean
+    @ConditionalOnMode(Mode.REPLICA)
+    @ConditionalOnMissingBean
+    ReplicaOptions kingcobraReplicaOptions(KingCobraProperties properties, GroupConfig config) {
+        KingCobraProperties.ReplicaProperties replica = properties.replica();
+        String key = Optional.ofNullable(replica.key()).orElse("replica-" + replicaId(properties, config));
+        ReplicaOptions.Builder options = ReplicaOptions.builder()
+                .identity(key(config, key, "kingcobra.replica.id, kingcobra.replica.key"))
+                .settings(ReplicaSettings.engine(properties.engine()));
+        Optional.ofNullable(replica.data()).map(Path::of).ifPresent(options::data);
+        Optional.ofNullable(replica.tls()).map(Path::of).ifPresent(options::tls);
+        Optional.ofNullable(replica.listen())
+                .map(text -> SetupException.checked("kingcobra.replica.listen", () -> Address.parse(text)))
+                .ifPresent(options::listen);
+        return SetupException.checked(
+                "kingcobra.engine.durability",
+                () -> options.durability(properties.engine().durability()).build());
+    }
+
+    private static int replicaId(KingCobraProperties properties, GroupConfig config) {
+        return SetupException.required(
+                properties.replica().id(),
+                "kingcobra.replica.id",
+                "one of " + config.addresses().keySet());
+    }
+
+    @Bean
+    @Lazy(false)
+    @ConditionalOnMode(Mode.REPLICA)
+    @ConditionalOnMissingBean
+    ReplicaServer kingcobraReplica(
+            KingCobraProperties properties,
+            GroupConfig config,
+            ReplicaOptions options,
+            ObjectProvider<Mount> services) {
+        int id = replicaId(properties, config);
+        Mount[] mounts = ReplicaSettings.mounts(
+                services,
+                () -> SetupException.checked(
+                        "the service settings in group.yaml", () -> requestIds(config.services())));
+        ReplicaServer replica = SetupException.checked(
+                "the Mount beans and the properties under kingcobra.replica",
+                () -> Replicas.join(config, id, options, mounts));
+        LOG.info("Replica {} listens", id);
+        return replica;
+    }
+
+    /** All replicas must permit the same keys, so these come from the group's file. */
+    private static Optional<Mount> requestIds(Map<String, String> settings) {
+        String authority = settings.get(GroupConfig.AUTHORITY);
+        String permitted = settings.get(KEYS_WITH_IDS);
+        if (authority == null || permitted == null) {
+            LOG.info(
+                    "The group refuses request ids, because its file lacks the service settings {} and {}",
+                    GroupConfig.AUTHORITY,
+                    KEYS_WITH_IDS);
+            return Optional.empty();
+        }
+        List<ClientId> keys = Splitter.on(' ')
+                .omitEmptyStrings()
+                .splitToStream(permitted)
+                .map(hex -> new ClientId(ByteString.fromHex(hex)))
+                .toList();
+        return Optional.of(IdempotencyService.mount(new ClientId(ByteString.fromHex(authority)), keys));
+    }
+
+    /** The parameter {@code replica} makes Spring close the client first, because its last commands may need the replica. */
+    @Bean
+    @ConditionalOnMissingBean
+    Client kingcobraClient(
+            GroupConfig config, Identity identity, ClientOptions options, Optional<ReplicaServer> replica) {
+        return new TrackedClient(
+                SetupException.checked("kingcobra.client.key", () -> Clients.connect(config, identity, options)),
+                options);
+    }
+
+    @Bean
+    @ConditionalOnMode(Mode.REPLICA)
+    LocalReplicas kingcobraLocalReplicas(ReplicaServer replica, ApplicationContext context) {
+        return LocalReplicas.of(replica, context);
+    }
+}

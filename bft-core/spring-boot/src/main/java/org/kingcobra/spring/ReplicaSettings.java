@@ -1,0 +1,51 @@
+package org.kingcobra.spring;
+
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.model.FormatVersion;
+import org.springframework.beans.factory.ObjectProvider;
+
+/** The settings and the services that an embedded group and a replica have in common. */
+final class ReplicaSettings {
+    static final String DECLARE_A_SERVICE =
+            "Declare each service as: @Bean static Mount inventory() { return Services.mount(Inventory::new); }";
+
+    private ReplicaSettings() {}
+
+    static EngineSettings engine(KingCobraProperties.EngineProperties engine) {
+        int timeout = SetupException.millis(engine.leaderTimeout(), "kingcobra.engine.leader-timeout");
+        int term = SetupException.millis(engine.leaderTerm(), "kingcobra.engine.leader-term");
+        LocalDate date = Optional.ofNullable(engine.confirmDate()).orElse(LocalDate.EPOCH);
+        int format = Optional.ofNullable(engine.formatVersion()).orElse(FormatVersion.NEWEST.number());
+        return SetupException.checked(
+                "the properties under kingcobra.engine",
+                () -> EngineSettings.DEFAULT
+                        .withLeaderTimeoutMillis(timeout)
+                        .withLeaderTermMillis(term)
+                        .withConfirmedEpochMicros(TimeUnit.DAYS.toMicros(date.toEpochDay()))
+                        .withFormatVersion(FormatVersion.of(format)));
+    }
+
+    /** The application's services in the order of their tags, with request ids unless it mounts those itself. */
+    static Mount[] mounts(ObjectProvider<Mount> beans, Supplier<Optional<Mount>> requestIds) {
+        List<Mount> mounts = new ArrayList<>(beans.stream().toList());
+        if (mounts.isEmpty()) {
+            throw new SetupException(
+                    "The application runs replicas, but it has no service.",
+                    "Set kingcobra.mode to client if it only calls a group. " + DECLARE_A_SERVICE);
+        }
+        if (mounts.stream().noneMatch(mount -> mount.name().equals(IdempotencyService.NAME))) {
+            requestIds.get().ifPresent(mounts::add);
+        }
+        mounts.sort(Comparator.comparingInt(Mount::tag));
+        return mounts.toArray(Mount[]::new);
+    }
+}

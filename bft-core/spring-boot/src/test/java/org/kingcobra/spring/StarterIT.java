@@ -1,0 +1,375 @@
+package org.kingcobra.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.base.Splitter;
+import com.google.common.io.Closer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Whole applications on real sockets. bench/platforms runs this class on Spring Boot 3.5 and 4, so it uses what both have. */
+@Timeout(600)
+class StarterIT {
+    private static final Duration LONGEST = Duration.ofMinutes(2);
+    private static final String TOKEN = "sixteen-or-more-characters";
+
+    private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+    private final Path folder;
+    private HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .build();
+
+    StarterIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @EnableAutoConfiguration
+    static class NoService {}
+
+    @EnableAutoConfiguration
+    static class OneService {
+        @Bean
+        static Mount tally() {
+            return Services.mount(Tally::new);
+        }
+    }
+
+    /** It calls the group at the two last moments at which an application may. */
+    @RestController
+    static class LateCaller implements DisposableBean {
+        private final CountDownLatch entered = new CountDownLatch(1);
+        private final Client client;
+        private final KingCobraHttpServer gateway;
+
+        LateCaller(Client client, KingCobraHttpServer gateway) {
+            this.client = client;
+            this.gateway = gateway;
+        }
+
+        @PostMapping("/late")
+        String duringTheShutdown() {
+            entered.countDown();
+            Awaitility.await().atMost(LONGEST).until(() -> !gateway.isRunning());
+            return client.call(new Tally.Add(10)).toString();
+        }
+
+        @Override
+        public void destroy() {
+            IntStream.range(0, 100).forEach(each -> {
+                var unused = client.submit(new Tally.Add(100));
+            });
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        started.forEach(ConfigurableApplicationContext::close);
+    }
+
+    /** The properties are separated by spaces. With {@code server.port} the application has a web server and the Actuator's endpoints. */
+    private ConfigurableApplicationContext start(String properties, Class<?>... beans) {
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(beans)
+                .web(properties.contains("server.port") ? WebApplicationType.SERVLET : WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties(
+                        "spring.main.banner-mode=off",
+                        "server.address=127.0.0.1",
+                        "spring.lifecycle.timeout-per-shutdown-phase=2m",
+                        "kingcobra.client.timeout=2m",
+                        "kingcobra.client.probe-interval=100ms",
+                        "management.endpoints.web.exposure.include=health,metrics",
+                        "management.endpoint.health.show-details=always")
+                .run(Splitter.on(' ')
+                        .omitEmptyStrings()
+                        .splitToStream(properties)
+                        .map(property -> "--" + property.replace("FOLDER", folder.toString()))
+                        .toArray(String[]::new));
+        started.add(context);
+        return context;
+    }
+
+    /** The report that Spring Boot prints in place of a stack trace. */
+    private String failure(String properties, Class<?>... beans) {
+        PrintStream console = System.out;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            assertThrows(RuntimeException.class, () -> start(properties, beans));
+        } finally {
+            System.setOut(console);
+        }
+        String output = printed.toString(StandardCharsets.UTF_8);
+        assertContains("APPLICATION FAILED TO START", output);
+        return output.substring(output.indexOf("APPLICATION FAILED TO START"));
+    }
+
+    private static void assertContains(String expected, String text) {
+        assertTrue(text.contains(expected), () -> "expected " + expected + " in " + text);
+    }
+
+    private static HttpRequest.Builder web(ApplicationContext application, String path) {
+        return HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + application.getEnvironment().getProperty("local.server.port") + path));
+    }
+
+    private static HttpRequest.Builder add(String scheme, ApplicationContext application, String idempotencyKey) {
+        int port = application.getBean(KingCobraHttpServer.class).port();
+        return HttpRequest.newBuilder(URI.create(scheme + "://127.0.0.1:" + port + "/tally/Add"))
+                .header("Content-Type", "application/json")
+                .header("Idempotency-Key", idempotencyKey)
+                .POST(HttpRequest.BodyPublishers.ofString("{\"amount\":1}"));
+    }
+
+    private String send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body().replace('"', '\'');
+    }
+
+    private void awaitActuator(ApplicationContext application, String path, String... expected) {
+        Awaitility.await().atMost(LONGEST).untilAsserted(() -> {
+            String response = send(web(application, "/actuator/" + path));
+            for (String part : expected) {
+                assertContains(part, response);
+            }
+        });
+    }
+
+    private static void awaitBroken(ApplicationContext application) {
+        Awaitility.await()
+                .atMost(LONGEST)
+                .until(() ->
+                        application.getBean(ApplicationAvailability.class).getLivenessState() == LivenessState.BROKEN);
+    }
+
+    /** A group of one replica, with the settings that {@code kingcobra init} writes. */
+    private void createGroup() throws IOException {
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        GroupConfig config = GroupConfig.create(folder, List.of(new Address("127.0.0.1", port)));
+        Identity shop = Identities.generate();
+        config.saveIdentity("shop", shop);
+        config.withServices(Map.of("authority", hex(config.identity("authority")), "keysWithRequestIds", hex(shop)))
+                .save(folder.resolve(GroupConfig.FILE_NAME));
+    }
+
+    private static String hex(Identity identity) {
+        return HexFormat.of().formatHex(identity.id().key().toByteArray());
+    }
+
+    @Test
+    void anEmbeddedGroupHasHttpHealthAndMeters() throws IOException, InterruptedException {
+        ConfigurableApplicationContext application = start("server.port=0 kingcobra.http.port=0", OneService.class);
+        Client client = application.getBean(Client.class);
+
+        assertEquals("200 1", send(add("http", application, "first")));
+        assertEquals("200 1", send(add("http", application, "first")));
+        assertEquals(3, client.call(new Tally.Add(2)));
+        assertThrows(RefusedException.class, () -> client.call(new Tally.Add(0)));
+
+        awaitActuator(application, "health/kingcobra", "'UP'", "'3':'ready'");
+        awaitActuator(
+                application, "metrics/kingcobra.client.calls?tag=kind:command&tag=outcome:done", "'COUNT','value':3.0");
+        awaitActuator(
+                application,
+                "metrics/kingcobra.client.calls?tag=kind:command&tag=outcome:refused",
+                "'COUNT','value':1.0");
+        awaitActuator(application, "metrics/kingcobra.health?tag=state:ready", "'value':4.0");
+
+        application.getBean(ReplicaGroup.class).crash(0);
+        application.getBean(ReplicaGroup.class).crash(1);
+        awaitBroken(application);
+        awaitActuator(application, "health/kingcobra", "503 ", "'DOWN'", "'0':'stopped'");
+        awaitActuator(application, "metrics/kingcobra.client.up", "'value':0.0");
+    }
+
+    @Test
+    void aStopLosesNoCommandAndARestartKeepsTheKey() throws IOException, InterruptedException {
+        String properties = "kingcobra.http.port=0 kingcobra.embedded.folder=FOLDER";
+        ConfigurableApplicationContext first = start("server.port=0 " + properties, OneService.class, LateCaller.class);
+        ClientId key = first.getBean(Client.class).id();
+        assertEquals("200 1", send(add("http", first, "first")));
+        CompletableFuture<HttpResponse<String>> late = http.sendAsync(
+                web(first, "/late").POST(HttpRequest.BodyPublishers.noBody()).build(),
+                HttpResponse.BodyHandlers.ofString());
+        first.getBean(LateCaller.class).entered.await();
+        first.close();
+        assertEquals("11", late.join().body());
+
+        ConfigurableApplicationContext second = start(properties, OneService.class);
+        assertEquals(key, second.getBean(Client.class).id());
+        assertEquals("200 1", send(add("http", second, "first")));
+        assertEquals(10_011, second.getBean(Client.class).call(new Tally.Total()));
+        second.close();
+
+        Files.delete(folder.resolve("application.p12"));
+        assertContains("Restore that file", failure(properties, OneService.class));
+    }
+
+    @Test
+    void aClientStartsWhileTheGroupIsDownAndFindsItLater() throws IOException, InterruptedException {
+        createGroup();
+        String group = "server.port=0 kingcobra.config=FOLDER/group.yaml kingcobra.client.key=shop ";
+        ConfigurableApplicationContext client = start(
+                group + "kingcobra.mode=client kingcobra.http.port=0 kingcobra.client.timeout=2s", NoService.class);
+        awaitActuator(client, "health/kingcobra", "503 ", "'DOWN'", "replica 0: ");
+        assertContains("NOT_SENT", send(add("http", client, "first")));
+
+        ConfigurableApplicationContext replica =
+                start(group + "kingcobra.mode=replica kingcobra.replica.id=0", OneService.class);
+        awaitActuator(replica, "health/kingcobraReplica", "200 ", "'state':'ready'");
+        awaitActuator(client, "health/kingcobra", "200 ", "'UP'");
+        for (int repeat = 0; repeat < 2; repeat++) {
+            Awaitility.await()
+                    .atMost(LONGEST)
+                    .until(() -> send(add("http", client, "first")).startsWith("200 "));
+        }
+        assertEquals(1, replica.getBean(Client.class).call(new Tally.Total()));
+        awaitActuator(replica, "metrics/kingcobra.voters?tag=replica:0", "'value':1.0");
+
+        replica.getBean(ReplicaServer.class).crash();
+        awaitBroken(replica);
+        awaitActuator(replica, "health/kingcobraReplica", "503 ", "'DOWN'");
+        awaitActuator(client, "health/kingcobra", "503 ", "'DOWN'");
+    }
+
+    @Test
+    void aReplicaStartsWithoutItsPeers() throws IOException {
+        List<Address> addresses = new ArrayList<>();
+        try (Closer held = Closer.create()) {
+            while (addresses.size() < 4) {
+                addresses.add(new Address(
+                        "127.0.0.1",
+                        held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                                .getLocalPort()));
+            }
+        }
+        GroupConfig.create(folder, addresses).saveIdentity("shop", Identities.generate());
+        ConfigurableApplicationContext replica = start(
+                "server.port=0 kingcobra.mode=replica kingcobra.config=FOLDER/group.yaml kingcobra.client.key=shop kingcobra.replica.id=2 kingcobra.engine.confirm-date=2027-01-31",
+                OneService.class);
+
+        awaitActuator(replica, "health/kingcobraReplica", "503 ", "'OUT_OF_SERVICE'", "'id':2");
+        awaitActuator(replica, "metrics/kingcobra.health?tag=state:ready", "'value':0.0");
+        assertEquals(
+                LivenessState.CORRECT,
+                replica.getBean(ApplicationAvailability.class).getLivenessState());
+    }
+
+    @Test
+    void theGatewayTakesAnSslBundleAndAToken() throws IOException, InterruptedException, GeneralSecurityException {
+        ProcessBuilder keytool = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        keytool.command()
+                .addAll(
+                        Splitter.on(' ')
+                                .splitToList(
+                                        "-genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -keystore tls.p12 -storepass secret"));
+        assertEquals(0, keytool.directory(folder.toFile()).start().waitFor());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(KeyStore.getInstance(folder.resolve("tls.p12").toFile(), "secret".toCharArray()));
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        http = HttpClient.newBuilder()
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .sslContext(tls)
+                .build();
+
+        ConfigurableApplicationContext application = start(
+                "spring.ssl.bundle.jks.api.keystore.location=file:FOLDER/tls.p12 spring.ssl.bundle.jks.api.keystore.password=secret"
+                        + " kingcobra.embedded.replicas=1 kingcobra.http.port=0 kingcobra.http.ssl-bundle=api kingcobra.http.token="
+                        + TOKEN,
+                OneService.class);
+
+        assertContains("WRONG_TOKEN", send(add("https", application, "first")));
+        assertEquals("200 1", send(add("https", application, "first").header("Authorization", "Bearer " + TOKEN)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kingcobra.mode=clinet                                  | REPLICA
+            kingcobra.config=group.yaml                            | kingcobra.mode is missing
+            kingcobra.embeded.folder=data                          | kingcobra.embeded.folder
+            kingcobra.mode=client                                  | kingcobra.config is missing
+            kingcobra.mode=client kingcobra.config=FOLDER/no.yaml  | Check kingcobra.config.
+            kingcobra.embedded.replicas=0                          | kingcobra.embedded
+            kingcobra.client.timeout=0s                            | kingcobra.client.timeout is out of range
+            kingcobra.http.port=0 kingcobra.http.address=0.0.0.0   | anybody who reaches 0.0.0.0
+            kingcobra.http.port=0 kingcobra.http.token=short       | Check kingcobra.http.token.
+            kingcobra.http.port=0 kingcobra.http.ssl-bundle=none   | Check kingcobra.http.ssl-bundle
+            """)
+    void aBadPropertyIsNamed(String properties, String expected) {
+        assertContains(expected, failure(properties, OneService.class));
+    }
+
+    @Test
+    void aClientNeedsAKeyAndServesNoHttpAsTheAuthority() throws IOException {
+        createGroup();
+        String client = "kingcobra.mode=client kingcobra.config=FOLDER/group.yaml ";
+        assertContains("kingcobra.client.key is missing", failure(client, NoService.class));
+        assertContains(
+                "would act as the authority",
+                failure(client + "kingcobra.client.key=authority kingcobra.http.port=0", NoService.class));
+    }
+
+    @Test
+    void aMissingOrMisdeclaredServiceIsExplained() {
+        assertContains("it has no service", failure("", NoService.class));
+        assertContains("each replica needs an instance of its own", failure("", NoService.class, Tally.class));
+    }
+}
