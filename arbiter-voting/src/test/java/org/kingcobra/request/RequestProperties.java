@@ -166,7 +166,7 @@ class RequestProperties {
     }
 
     @Property(tries = 150, edgeCases = EdgeCasesMode.NONE)
-    void moneyAndGoodsMoveTogetherOrNotAtAll(@ForAll("deeds") List<Action> actions) {
+    void moneyAndGoodsMoveTogetherOrNotAtAll(@ForAll("actions") List<Action> actions) {
         History history = new History();
         for (Action action : actions) {
             history.happens(action);
@@ -180,7 +180,7 @@ class RequestProperties {
     }
 
     @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
-    void equalCommandsGiveEqualStatesAnswersAndExpiries(@ForAll("deeds") List<Action> actions) {
+    void equalCommandsGiveEqualStatesAnswersAndExpiries(@ForAll("actions") List<Action> actions) {
         History one = new History();
         History two = new History();
         actions.forEach(one::happens);
@@ -193,7 +193,7 @@ class RequestProperties {
 
     @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
     void aRestoredReplicaContinuesLikeItsOriginal(
-            @ForAll("deeds") List<Action> before, @ForAll("deeds") List<Action> after) {
+            @ForAll("actions") List<Action> before, @ForAll("actions") List<Action> after) {
         History original = new History();
         before.forEach(original::happens);
         History copy = original.restored();

@@ -16,20 +16,20 @@ final class RecoveryBugs {
                 bug(
                         "write-forgotten-at-restart",
                         "after a restart a replica has forgotten its WRITEs",
-                        new Edit(ORDER + "PastVotes", "instance.recallWrite(entry.write());", "")),
+                        new Edit(ORDER + "Instances", "instance.recallWrite(wrote.write());", "")),
                 bug(
                         "lock-forgotten-at-restart",
                         "after a restart a replica has forgotten its ACCEPTs",
                         new Edit(
-                                ORDER + "PastVotes",
-                                ".ifPresent(instance -> instance.recallAccept(entry.accept(), entry.lock()));",
+                                ORDER + "Instances",
+                                ".ifPresent(instance -> instance.recallAccept(accepted.accept(), accepted.lock()));",
                                 ".isPresent();")),
                 bug(
                         "stop-forgotten-at-restart",
                         "after a restart a replica votes in a regency that it had stopped",
                         new Edit(
                                 ORDER + "PastVotes",
-                                "stops.merge(entry.stop().slot().membership(), entry.stop(), PastVotes::later);",
+                                "stops.merge(stopped.stop().slot().membership(), stopped.stop(), PastVotes::later);",
                                 "")),
                 bug(
                         "leads-again-after-restart",
@@ -87,7 +87,7 @@ final class RecoveryBugs {
                         "a checkpoint that one donor names needs no quorum's signatures",
                         new Edit(
                                 TRANSFER + "StateTransfer",
-                                " && message.certificate().stream().allMatch(this::isValid)",
+                                " && newest.certificate().stream().allMatch(this::isValid)",
                                 "")),
                 bug(
                         "manifest-not-verified",

@@ -24,7 +24,8 @@ class DetectionTest {
             below = below.next(new Interval(-20, 0), Interval.point(0));
             // 0.65 a round: 2.6 after four, 3.25 after five
             assertEquals(round == 5, above.isDrifting());
-            assertEquals(new DriftCusum(above.belowMicros(), above.aboveMicros()), below);
+            assertEquals(above.belowMicros(), below.aboveMicros());
+            assertEquals(above.aboveMicros(), below.belowMicros());
         }
         assertEquals(new DriftCusum(3_250_000, 0), above);
     }

@@ -24,7 +24,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
-import org.kingcobra.mac.wire.WalletEntry;
+import org.kingcobra.mac.wire.PurseEntry;
 
 /**
  * A client's payments and orders that have no answer yet. All payments through one {@link Client} share its wallet, so
@@ -49,7 +49,7 @@ public final class Wallet {
     /** The group's id and the client's key. */
     private final ByteString owner;
     /** Commands without an answer, by number. */
-    private final TreeMap<Long, WalletEntry> sent = new TreeMap<>();
+    private final TreeMap<Long, PurseEntry> sent = new TreeMap<>();
     /** The command that uses each coin. */
     private final TreeMap<CoinId, Object> inUse = new TreeMap<>();
 
@@ -63,7 +63,7 @@ public final class Wallet {
         this.memory = memory;
         this.owner = client.groupId().bytes().concat(client.id().key());
         for (ByteString bytes : memory.read()) {
-            WalletEntry entry = parse(bytes);
+            PurseEntry entry = parse(bytes);
             checkState(
                     entry.getOwner().equals(owner),
                     "the wallet's memory belongs to another client or group than %s in group %s, so nothing was sent: "
@@ -79,16 +79,16 @@ public final class Wallet {
         sent.forEach((number, entry) -> coins(entry).forEach(coin -> inUse.put(coin, number)));
     }
 
-    private static WalletEntry parse(ByteString bytes) {
+    private static PurseEntry parse(ByteString bytes) {
         try {
-            return WalletEntry.parseFrom(bytes);
+            return PurseEntry.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(
                     "the wallet's memory holds a damaged entry: restore its folder from a backup", e);
         }
     }
 
-    private static List<CoinId> coins(WalletEntry entry) {
+    private static List<CoinId> coins(PurseEntry entry) {
         return entry.getCoinsList().stream().map(CoinId::new).toList();
     }
 
@@ -211,7 +211,7 @@ public final class Wallet {
     synchronized long sign(int service, Collection<CoinId> coins, ByteString command) {
         long number = lastNumber + 1;
         take(coins, number);
-        WalletEntry entry = WalletEntry.newBuilder()
+        PurseEntry entry = PurseEntry.newBuilder()
                 .setNumber(number)
                 .setOwner(owner)
                 .setService(service)
@@ -236,7 +236,7 @@ public final class Wallet {
     private synchronized void takeBack(long number, RuntimeException reason) {
         answered.add(number);
         try {
-            write(WalletEntry.newBuilder()
+            write(PurseEntry.newBuilder()
                     .setNumber(lastNumber + 1)
                     .setOwner(owner)
                     .addAllAnswered(answered)
@@ -249,7 +249,7 @@ public final class Wallet {
         forget(number);
     }
 
-    private void write(WalletEntry entry) {
+    private void write(PurseEntry entry) {
         if (answeredBytes <= ANSWERED_BYTES_MAX) {
             memory.append(entry.toByteString());
         } else {
@@ -271,7 +271,7 @@ public final class Wallet {
     }
 
     private void forget(long number) {
-        WalletEntry entry = requireNonNull(sent.remove(number));
+        PurseEntry entry = requireNonNull(sent.remove(number));
         release(coins(entry), number);
         answeredBytes += entry.getSerializedSize() + ENTRY_BYTES;
     }

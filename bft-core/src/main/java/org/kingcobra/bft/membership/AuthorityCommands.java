@@ -6,8 +6,8 @@ import java.util.List;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.LiftProto;
-import org.kingcobra.bft.internal.wire.MembershipStatusProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
+import org.kingcobra.bft.internal.wire.SeatingProto;
 import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
@@ -31,8 +31,8 @@ public final class AuthorityCommands {
     public record MembershipStatus(Configuration configuration, List<Integer> vacant) {
         /** Decodes the result of the reply. */
         public static final Codec<MembershipStatus> CODEC = Codec.message(
-                MembershipStatusProto.parser(),
-                membershipStatus -> MembershipStatusProto.newBuilder()
+                SeatingProto.parser(),
+                membershipStatus -> SeatingProto.newBuilder()
                         .setConfiguration(membershipStatus.configuration.encode())
                         .addAllVacant(membershipStatus.vacant)
                         .build(),
@@ -143,7 +143,7 @@ public final class AuthorityCommands {
 
     /** Asks for the {@link MembershipStatus}. Any client may. */
     public static ByteString membershipStatus() {
-        return HostCommand.newBuilder().setMembershipStatus(true).build().toByteString();
+        return HostCommand.newBuilder().setSeating(true).build().toByteString();
     }
 
     /** Asks for the group's {@code FaultRecord}, as a command or as a read. Any client may. */
@@ -162,7 +162,7 @@ public final class AuthorityCommands {
     }
 
     private static ReconfigureProto.Builder of(ReconfigureProto.Kind kind, int replicaId) {
-        return ReconfigureProto.newBuilder().setKind(kind).setReplicaId(replicaId);
+        return ReconfigureProto.newBuilder().setKind(kind).setSeat(replicaId);
     }
 
     private static Command encode(ReconfigureProto.Builder change) {

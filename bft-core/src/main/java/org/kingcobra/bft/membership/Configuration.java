@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.ConfigurationProto;
-import org.kingcobra.bft.internal.wire.MemberProto;
+import org.kingcobra.bft.internal.wire.SeatProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -209,8 +209,8 @@ public final class Configuration {
 
     ConfigurationProto encode() {
         ConfigurationProto.Builder encoded = ConfigurationProto.newBuilder().setNumber(number);
-        members.forEach((replicaId, holder) -> encoded.addMembers(MemberProto.newBuilder()
-                .setReplicaId(replicaId)
+        members.forEach((replicaId, holder) -> encoded.addSeats(SeatProto.newBuilder()
+                .setSeat(replicaId)
                 .setKey(holder.key().key())
                 .setAddress(holder.address())
                 .setVotes(holder.votes())
@@ -221,9 +221,9 @@ public final class Configuration {
 
     static Configuration decode(ConfigurationProto encoded) {
         ImmutableMap.Builder<Integer, Member> members = ImmutableMap.builder();
-        for (MemberProto member : encoded.getMembersList()) {
+        for (SeatProto member : encoded.getSeatsList()) {
             members.put(
-                    member.getReplicaId(),
+                    member.getSeat(),
                     new Member(
                             new ClientId(member.getKey()),
                             member.getAddress(),

@@ -225,7 +225,7 @@ final class Configurations {
     }
 
     private Configuration changed(Configuration now, ReconfigureProto change) {
-        int replicaId = change.getReplicaId();
+        int replicaId = change.getSeat();
         String address = change.getAddress();
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
         if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {

@@ -57,8 +57,8 @@ final class ConvictionCheck implements Check {
             onSent(sent.atMicros(), sent.from(), ordering.message());
         } else if (event instanceof Executed executed) {
             onExecuted(executed);
-        } else if (event instanceof RunEnded ended) {
-            onRunEnded(ended);
+        } else if (event instanceof RunEnded) {
+            onRunEnded();
         }
     }
 
@@ -155,7 +155,7 @@ final class ConvictionCheck implements Check {
     }
 
     /** A service that is not deterministic convicts honest replicas, and I1 reports that cause. */
-    private void onRunEnded(RunEnded event) {
+    private void onRunEnded() {
         if (!findings.has("I1")) {
             found.values().forEach(findings::add);
         }

@@ -142,7 +142,7 @@ class VoteSafetyCheckTest {
         expectNothing();
         checkpoint(0, 4);
         begin(0, decided(1), decided(2), decided(4));
-        expectOnly("it has signed the checkpoint at 4 and knows what was decided up to 2 alone");
+        expectOnly("it has signed the checkpoint at 4 and has the decisions only up to 2");
     }
 
     @Test
@@ -161,7 +161,7 @@ class VoteSafetyCheckTest {
     void anAmnesiacReplicaStillNeedsAQuorumToAccept() {
         fixture.amnesiac.add(0);
         say(write(0, 0, "a"), accept(0, 0, "a"));
-        expectOnly("knows of fewer than a quorum who wrote that");
+        expectOnly("knows of no quorum of WRITEs for that value");
     }
 
     @Test
@@ -169,7 +169,7 @@ class VoteSafetyCheckTest {
         say(write(0, 0, "a"), write(1, 0, "a"), accept(0, 0, "a"));
         expectNothing();
         say(write(0, 1, "a"), accept(0, 1, "a"));
-        expectOnly("knows of fewer than a quorum who wrote that");
+        expectOnly("knows of no quorum of WRITEs for that value");
     }
 
     @Test

@@ -160,7 +160,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
 
     @Override
     public String stopReason() {
-        return stopReason.get();
+        return requireNonNull(stopReason.get());
     }
 
     @Override
