@@ -1,5 +1,6 @@
 package org.kingcobra.cli;
 
+import static java.util.Objects.requireNonNull;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
 
@@ -120,7 +121,8 @@ public final class CommandRunner {
         for (CommandGroup group : groups) {
             List<String> names = Lists.transform(group.commands(), CommandGroup::nameOf);
             text.append(help.createHeading("%n%s:%n", group.heading()))
-                    .append(help.commandList(Maps.toMap(names, help.subcommands()::get)));
+                    .append(help.commandList(Maps.toMap(
+                            names, name -> requireNonNull(help.subcommands().get(name)))));
         }
         return text + help.createHeading("%n'kingcobra help COMMAND' explains one command.%n");
     }

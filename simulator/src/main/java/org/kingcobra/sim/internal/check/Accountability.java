@@ -179,8 +179,8 @@ final class Accountability {
                 onAnswered(answered);
             } else if (event instanceof Blamed blamedEvent) {
                 onBlamed(blamedEvent);
-            } else if (event instanceof RunEnded ended) {
-                onRunEnded(ended);
+            } else if (event instanceof RunEnded) {
+                onRunEnded();
             }
         }
 
@@ -250,7 +250,7 @@ final class Accountability {
             }
         }
 
-        private void onRunEnded(RunEnded event) {
+        private void onRunEnded() {
             owed.forEach((debt, violation) -> {
                 if (!blamed.contains(debt)) {
                     findings.add(violation);
