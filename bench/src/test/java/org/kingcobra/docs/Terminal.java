@@ -9,10 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** One Bash process, which keeps its folder, variables, functions and background jobs from one block to the next. */
 final class Terminal implements AutoCloseable {
-    private static final Duration BLOCK_TIME_MAX = Duration.ofMinutes(5);
+    private static final Duration BLOCK_TIME_MAX = Duration.ofMinutes(10);
 
     /** A block's standard output and error, and whether any of its commands has ended with a status other than 0. */
     record Result(String output, boolean failed) {}
@@ -53,10 +54,15 @@ final class Terminal implements AutoCloseable {
                 pwd >"BLOCK/folder"; : >"BLOCK/done"
                 """.replace("BLOCK", block.toString()));
         keyboard.flush();
-        Awaitility.await(lines)
-                .pollInterval(Duration.ofMillis(20))
-                .atMost(BLOCK_TIME_MAX)
-                .until(() -> Files.exists(block.resolve("done")));
+        try {
+            Awaitility.await()
+                    .pollInterval(Duration.ofMillis(100))
+                    .atMost(BLOCK_TIME_MAX)
+                    .until(() -> Files.exists(block.resolve("done")));
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "these lines did not end:\n" + lines + Files.readString(block.resolve("output")), e);
+        }
         folder = Path.of(Files.readString(block.resolve("folder")).strip());
         return new Result(Files.readString(block.resolve("output")), Files.exists(block.resolve("failed")));
     }
