@@ -27,7 +27,7 @@ final class Terminal implements AutoCloseable {
     Terminal(Path folder, Map<String, String> environment, Path scratch) throws IOException {
         this.folder = folder;
         this.scratch = scratch;
-        ProcessBuilder builder = new ProcessBuilder("bash", "-E", "-o", "pipefail")
+        ProcessBuilder builder = new ProcessBuilder("bash", "-E")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
