@@ -184,8 +184,8 @@ class FollowEventsIT {
                     EventPage<Written> page = follower.next();
                     for (EventPage.Event<Written> event : page.events()) {
                         file.writeBytes(event.value().text() + " ");
-                        Thread.sleep(1); // A slow effect lets kills fall within a page.
                     }
+                    Thread.sleep(50); // A slow commit lets kills fall between the effects and their position.
                     file.writeBytes("@" + page.position() + "\n");
                 }
             }
