@@ -7,7 +7,7 @@
 
     <groupId>org.kingcobra</groupId>
     <artifactId>kingcobra</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
     <packaging>pom</packaging>
     <name>KingCobra</name>
     <description>A Byzantine-fault-tolerant replicated state machine to embed, which names corrupt nodes and proves it.</description>
@@ -37,7 +37,7 @@
     <properties>
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-        <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
+        <project.build.outputTimestamp>2026-12-27T00:00:00Z</project.build.outputTimestamp>
 
         <!-- libraries; docs/decisions says why each is here -->
         <!-- This is the oldest version that common platforms bring. Code that is generated for it runs on 4.x, but not the reverse. -->

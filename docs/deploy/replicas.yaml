@@ -61,7 +61,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: kingcobra}
       initContainers:
         - name: key
-          image: kingcobra:0.1.0-SNAPSHOT
+          image: kingcobra:0.1.0
           command: [sh, -c, "echo waiting for the voting key; until test -s /key/voting.p12; do sleep 1; done"]
           securityContext:
             allowPrivilegeEscalation: false
@@ -70,7 +70,7 @@ spec:
             - {name: key, mountPath: /key}
       containers:
         - name: replica
-          image: kingcobra:0.1.0-SNAPSHOT
+          image: kingcobra:0.1.0
           args:
             - replica
             - --config=/config/group.yaml

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LauncherTest {
     private static final String MAVEN = """
             #!/usr/bin/env bash
-            echo "[INFO] Building KingCobra :: bench 0.1.0-SNAPSHOT              [7/7]"
+            echo "[INFO] Building KingCobra :: bench 0.1.0              [7/7]"
             if [ -e broken ]; then echo "[ERROR] no compiler"; exit 1; fi
             mkdir -p bench/target/quick && cd bench/target/quick && touch bench-1.jar && echo "$PWD/bench-1.jar" >dependencies.classpath
             """;
@@ -68,7 +68,7 @@ class LauncherTest {
     void theFirstUseNamesTheLogAndEachModuleAndTheSecondBuildsNothing() throws Exception {
         String first = run(0);
         assertTrue(first.lines().findFirst().orElseThrow().endsWith("bench/target/kingcobra-build.log"), first);
-        assertTrue(first.contains("building bench 0.1.0-SNAPSHOT [7/7]"), first);
+        assertTrue(first.contains("building bench 0.1.0 [7/7]"), first);
         assertTrue(first.endsWith("ran demo\n"), first);
         assertEquals("ran demo\n", run(0));
     }
