@@ -28,6 +28,8 @@ public final class KingCobraHttpServer implements SmartLifecycle {
 
     private static final int OFF = -1;
 
+    static final String KEEP_ALIVE_THREAD = "kingcobra-http-keep-alive";
+
     private final Optional<HttpGateway.Builder> builder;
     private final ObjectProvider<Client> client;
     private volatile @Nullable Running running;
@@ -90,8 +92,7 @@ public final class KingCobraHttpServer implements SmartLifecycle {
         CountDownLatch stopped = new CountDownLatch(1);
         running = new Running(gateway, stopped);
         // The gateway's threads are daemons, so this one keeps an application without a web server running.
-        Thread keepAlive =
-                new Thread(() -> Uninterruptibles.awaitUninterruptibly(stopped), "kingcobra-http-keep-alive");
+        Thread keepAlive = new Thread(() -> Uninterruptibles.awaitUninterruptibly(stopped), KEEP_ALIVE_THREAD);
         keepAlive.setDaemon(false);
         keepAlive.start();
         LOG.info("The HTTP gateway serves {}/openapi.json", gateway.url());

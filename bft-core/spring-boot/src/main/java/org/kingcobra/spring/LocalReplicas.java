@@ -17,7 +17,8 @@ import org.springframework.context.ApplicationListener;
 
 /**
  * The replicas that run in the application. When they fail for good, the application's liveness becomes
- * {@link LivenessState#BROKEN}, so that its platform restarts it.
+ * {@link LivenessState#BROKEN}, so that its platform restarts it. An application that runs nothing
+ * else ends through the {@link FailureExit}.
  */
 final class LocalReplicas implements ApplicationListener<ApplicationReadyEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
@@ -81,6 +82,7 @@ final class LocalReplicas implements ApplicationListener<ApplicationReadyEvent> 
 
     private static void reportBroken(ApplicationContext context, String problem) {
         LOG.error("{}. Remove the cause, and restart the application", problem);
+        FailureExit.arm(context);
         AvailabilityChangeEvent.publish(context, LivenessState.BROKEN);
     }
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -286,6 +287,47 @@ class StarterIT {
         awaitBroken(replica);
         awaitActuator(replica, "health/kingcobraReplica", "503 ", "'DOWN'");
         awaitActuator(client, "health/kingcobra", "503 ", "'DOWN'");
+    }
+
+    /** An application without a web server, whose replica or embedded group fails after the start. */
+    static final class FailingApplication {
+        private FailingApplication() {}
+
+        public static void main(String[] arguments) {
+            ApplicationContext context = new SpringApplicationBuilder(OneService.class)
+                    .web(WebApplicationType.NONE)
+                    .run(arguments);
+            context.getBeanProvider(ReplicaServer.class).ifAvailable(ReplicaServer::crash);
+            context.getBeanProvider(ReplicaGroup.class).ifAvailable(group -> group.crash(0));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "mode=replica config=group.yaml client.key=shop replica.id=0",
+        "embedded.replicas=1 http.port=0",
+    })
+    void aFailureEndsAnApplicationThatRunsNothingElse(String properties) throws IOException, InterruptedException {
+        createGroup();
+        Path log = folder.resolve("application.log");
+        ProcessBuilder java = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                FailingApplication.class.getName());
+        Splitter.on(' ').split(properties).forEach(property -> java.command().add("--kingcobra." + property));
+        Process process = java.directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            boolean hasEnded = process.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS);
+            assertTrue(hasEnded, Files.readString(log));
+            assertEquals(3, process.exitValue(), Files.readString(log));
+        } finally {
+            process.destroyForcibly();
+        }
     }
 
     @Test
