@@ -144,7 +144,7 @@ public final class HttpApi {
                         HttpResponseStatus.FORBIDDEN,
                         "HOST_NOT_LOOPBACK",
                         "This gateway has no token. Call it as localhost or 127.0.0.1.");
-            } else if (!List.of("none", "same-origin").contains(headers.get("Sec-Fetch-Site", "none"))) {
+            } else if (isFromAnotherSite(headers)) {
                 throw new HttpProblem(
                         HttpResponseStatus.FORBIDDEN,
                         "FROM_A_WEB_PAGE",
@@ -162,6 +162,14 @@ public final class HttpApi {
                     "WRONG_TOKEN",
                     "The token is missing or wrong. Send it as 'Authorization: Bearer TOKEN'.");
         }
+    }
+
+    /** A browser may omit {@code Sec-Fetch-Site}, as for a WebSocket. Then {@code Origin} shows the web page. */
+    private static boolean isFromAnotherSite(HttpHeaders headers) {
+        String site = headers.get("Sec-Fetch-Site");
+        return site == null
+                ? headers.contains(HttpHeaderNames.ORIGIN)
+                : !List.of("none", "same-origin").contains(site);
     }
 
     /** Answers a request that {@link #authorize} has accepted. */

@@ -331,6 +331,8 @@ class HttpGatewayIT {
         serve();
         assertEquals(
                 "403 FROM_A_WEB_PAGE", outcome(get("/shelf/CountOf?sku=tea").header("Sec-Fetch-Site", "cross-site")));
+        assertEquals( // A browser may open a WebSocket without Sec-Fetch-Site.
+                "403 FROM_A_WEB_PAGE", outcome(get("/shelf/CountOf?sku=tea").header("Origin", "https://page.example")));
         assertEquals("415 NOT_JSON", outcome(add(3).setHeader("Content-Type", "text/plain")));
         assertTrue(talk("GET /openapi.json HTTP/1.1\r\nHost: localhost.example\r\n\r\n")
                 .startsWith("HTTP/1.1 403"));
