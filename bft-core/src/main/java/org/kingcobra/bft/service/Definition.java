@@ -160,11 +160,30 @@ public final class Definition {
         handle(Kind.TIMER, type, Optional.empty(), done(handler));
     }
 
-    /** Declares an event that the service publishes. That checks its type at the start, and adds it to the schema. */
+    /**
+     * Declares an event that the service publishes. That checks its type at the start, and adds it to the schema. A sealed
+     * interface stands for all its cases.
+     */
     public void event(Class<?> type) {
+        service.declare(eventOf(type, since));
+        offerCases(type, since);
+    }
+
+    /** An event travels under the name of its own class, so nobody could follow it by the name of an interface. */
+    private void offerCases(Class<?> type, int earliest) {
+        Declaration event = eventOf(type, earliest);
+        if (type.isInterface()) {
+            for (Class<?> each : type.getPermittedSubclasses()) {
+                offerCases(each, event.since());
+            }
+        } else {
+            service.offer(event);
+        }
+    }
+
+    private static Declaration eventOf(Class<?> type, int earliest) {
         RecordCodec<?> codec = RecordCodec.of(type);
-        service.declare(
-                new Declaration(Kind.EVENT, codec.name(), Math.max(since, codec.since()), codec, Optional.empty()));
+        return new Declaration(Kind.EVENT, codec.name(), Math.max(earliest, codec.since()), codec, Optional.empty());
     }
 
     /**

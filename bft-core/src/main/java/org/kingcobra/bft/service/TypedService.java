@@ -18,6 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
@@ -66,6 +67,10 @@ final class TypedService implements Dispatcher {
     private final HandlerTable requests = new HandlerTable();
     private final HandlerTable timerHandlers = new HandlerTable();
     private final Map<String, Integer> eventVersions = new LinkedHashMap<>();
+
+    /** The events that clients can follow. These are the declared ones, with the cases in place of a sealed interface. */
+    private final List<Declaration> offeredEvents = new ArrayList<>();
+
     private final List<Listener> listeners = new ArrayList<>();
     private final List<LeasedMap<?, ?>> leasedMaps = new ArrayList<>();
     private final Object implementation;
@@ -104,6 +109,10 @@ final class TypedService implements Dispatcher {
         }
     }
 
+    void offer(Declaration event) {
+        offeredEvents.add(event);
+    }
+
     void handle(Declaration declaration, BiFunction<Object, Invocation, ?> function) {
         declare(declaration);
         (declaration.kind() == Kind.TIMER ? timerHandlers : requests).add(new Handler(declaration, function));
@@ -132,10 +141,11 @@ final class TypedService implements Dispatcher {
 
     /** A follower of the wrong service would wait for ever. One declared type suffices, as others may be of later versions. */
     private ReadEvents withDeclaredEvent(ReadEvents read) {
+        Set<String> names =
+                read.topics().stream().map(topic -> topic.split("/", 2)[0]).collect(Collectors.toSet());
         RefusedException.unless(
-                read.topics().stream()
-                        .map(topic -> eventVersions.get(topic.split("/", 2)[0]))
-                        .anyMatch(since -> since != null && since <= state.version()),
+                offeredEvents.stream()
+                        .anyMatch(event -> event.since() <= state.version() && names.contains(event.name())),
                 CoreStatus.MALFORMED_COMMAND,
                 state.space().name() + " declares none of these events: declare them with service.event(...)");
         return read;
@@ -235,8 +245,8 @@ final class TypedService implements Dispatcher {
                 schema.add(service, kind, version, request.type(), request.result());
             }
         }
-        declarations.stream()
-                .filter(event -> event.kind() == Kind.EVENT && event.since() <= version)
+        offeredEvents.stream()
+                .filter(event -> event.since() <= version)
                 .forEach(event -> schema.add(service, ApiSchema.Kind.EVENT, version, event.type(), Optional.empty()));
     }
 

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
@@ -29,6 +30,7 @@ import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -258,6 +260,24 @@ class EventFollowerTest {
                 .is(CoreStatus.MALFORMED_COMMAND));
         assertThrows(IllegalArgumentException.class, () -> EventFollower.of(client(), Diary.NAME, Runnable.class));
         assertThrows(IllegalArgumentException.class, () -> EventPosition.parse("17"));
+    }
+
+    @Test
+    void aSealedInterfaceDeclaresItsCases() throws InterruptedException {
+        group = ServiceHarness.with(Services.mount(Diary.NAME, service -> {
+            service.retainEvents(3, 1 << 20);
+            service.event(Change.class);
+            service.action(EraseLater.class, (erase, call) -> call.publish(new Erased(erase.text())));
+            return service;
+        }));
+        client().call(new EraseLater("a"));
+        assertEquals(
+                List.of("Erased", "Written"),
+                Describe.ask(client()).entries().stream()
+                        .filter(entry -> entry.kind() == ApiSchema.Kind.EVENT)
+                        .map(ApiSchema.Entry::name)
+                        .toList());
+        assertEquals(List.of("-a"), texts(page(follower())));
     }
 
     @Test
