@@ -56,7 +56,7 @@ class ArchitectureTest {
     private static final Path PUBLIC_TYPES = Path.of("../docs/reference/public-types.txt");
 
     private static final String SERVICES = "mac.. request.. court.. fusion..";
-    private static final String LIBRARIES = "bft.. sim.. advice.. " + SERVICES;
+    private static final String LIBRARIES = "bft.. http.. sim.. advice.. " + SERVICES;
 
     /** The code of bft-core that must give equal effects for equal input, on every replica. */
     private static final String REPLICATED_CORE = "bft bft.model bft.state bft.schema bft.service bft.time "

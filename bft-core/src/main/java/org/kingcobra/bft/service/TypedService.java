@@ -18,7 +18,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
@@ -141,8 +140,8 @@ final class TypedService implements Dispatcher {
 
     /** A follower of the wrong service would wait for ever. One declared type suffices, as others may be of later versions. */
     private ReadEvents withDeclaredEvent(ReadEvents read) {
-        Set<String> names =
-                read.topics().stream().map(topic -> topic.split("/", 2)[0]).collect(Collectors.toSet());
+        List<String> names =
+                read.topics().stream().map(topic -> topic.split("/", 2)[0]).toList();
         RefusedException.unless(
                 offeredEvents.stream()
                         .anyMatch(event -> event.since() <= state.version() && names.contains(event.name())),

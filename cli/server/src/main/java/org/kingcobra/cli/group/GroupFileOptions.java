@@ -14,7 +14,8 @@ public final class GroupFileOptions {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "the group.yaml that init wrote (default: group/group.yaml)")
+            defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
+            description = "the group.yaml that init wrote (default: KINGCOBRA_CONFIG, or group/group.yaml)")
     private Path file = Path.of("group", GroupConfig.FILE_NAME);
 
     @Option(

@@ -98,7 +98,9 @@ final class ParquetTable implements TableFormat {
             return step.run();
         } catch (IOException | RuntimeException e) {
             throw new IOException(
-                    "the Parquet data is damaged: " + Throwables.getRootCause(e).getMessage(), e);
+                    "the Parquet data cannot be decoded: "
+                            + Throwables.getRootCause(e).getMessage(),
+                    e);
         }
     }
 

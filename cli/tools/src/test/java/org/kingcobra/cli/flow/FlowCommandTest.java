@@ -127,7 +127,7 @@ class FlowCommandTest {
     void unusableInputIsExplained() throws IOException {
         Map.of(
                         file("a.parquet", "no Parquet at all"),
-                        "the Parquet data is damaged",
+                        "the Parquet data cannot be decoded",
                         file("b.csv", "x,y\n1,2\n"),
                         "--columns",
                         file("c.csv", ""),

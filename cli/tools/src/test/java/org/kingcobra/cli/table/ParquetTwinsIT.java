@@ -212,7 +212,8 @@ class ParquetTwinsIT {
     @Test
     void anUnknownCodecAndACutFileAreRefused() throws SQLException, IOException {
         CommandRun brotli = flow(write(PAYMENTS, "brotli.parquet", "format parquet, compression brotli"));
-        assertTrue(brotli.status() == ExitCode.USAGE && brotli.err().contains("packed with BROTLI"), brotli::toString);
+        assertTrue(
+                brotli.status() == ExitCode.USAGE && brotli.err().contains("compressed with BROTLI"), brotli::toString);
         for (String name : List.of("cut.parquet", "cut.csv.gz", "cut.csv.zst")) {
             Path file = write(PAYMENTS, name, name.endsWith("parquet") ? "format parquet" : "header");
             byte[] bytes = Files.readAllBytes(file);

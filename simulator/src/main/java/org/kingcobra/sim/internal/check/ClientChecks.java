@@ -116,8 +116,8 @@ final class ClientChecks {
                 onSigned(signed);
             } else if (event instanceof Answered answered) {
                 answers.add(answered);
-            } else if (event instanceof RunEnded ended) {
-                onRunEnded(ended);
+            } else if (event instanceof RunEnded) {
+                onRunEnded();
             }
         }
 
@@ -128,7 +128,7 @@ final class ClientChecks {
             }
         }
 
-        private void onRunEnded(RunEnded event) {
+        private void onRunEnded() {
             List<Ended> byEnd = new ArrayList<>();
             answers.forEach(answer -> addOperations(answer, byEnd));
             byEnd.sort(Comparator.comparingLong(Ended::endedMicros));
@@ -195,8 +195,8 @@ final class ClientChecks {
         public void on(SimEvent event) {
             if (event instanceof Answered answered) {
                 onAnswered(answered);
-            } else if (event instanceof RunEnded ended) {
-                onRunEnded(ended);
+            } else if (event instanceof RunEnded) {
+                onRunEnded();
             }
         }
 
@@ -220,7 +220,7 @@ final class ClientChecks {
             return true;
         }
 
-        private void onRunEnded(RunEnded event) {
+        private void onRunEnded() {
             unknown.stream()
                     .filter(answer -> reexecution.isOn() && !isKnown(answer))
                     .forEach(answer -> add(answer, 0, 0, "accepted a result, and no correct replica executed it"));

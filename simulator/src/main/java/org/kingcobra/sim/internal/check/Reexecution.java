@@ -92,14 +92,14 @@ final class Reexecution implements Check, Order {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Executed executed) {
-            onExecuted(executed);
-        } else if (event instanceof RunEnded ended) {
-            onRunEnded(ended);
+        if (event instanceof Executed) {
+            onExecuted();
+        } else if (event instanceof RunEnded) {
+            onRunEnded();
         }
     }
 
-    private void onExecuted(Executed event) {
+    private void onExecuted() {
         for (Executed next : history.takeNext()) {
             if (!stopped) {
                 new OneBatch(next).replay();
@@ -108,7 +108,7 @@ final class Reexecution implements Check, Order {
     }
 
     /** A nondeterministic service differs from its model too, but I1 names the cause. */
-    private void onRunEnded(RunEnded event) {
+    private void onRunEnded() {
         suspicion.filter(unused -> !findings.has("I1")).ifPresent(findings::add);
     }
 

@@ -76,8 +76,8 @@ final class MarkObserver implements Observer {
             onCrashed(crashed);
         } else if (event instanceof Restarted restarted) {
             onRestarted(restarted);
-        } else if (event instanceof Healed healedEvent) {
-            onHealed(healedEvent);
+        } else if (event instanceof Healed) {
+            onHealed();
         }
     }
 
@@ -212,7 +212,7 @@ final class MarkObserver implements Observer {
     }
 
     /** Healing restarts every crashed replica, so those restarts earn no mark. */
-    private void onHealed(Healed event) {
+    private void onHealed() {
         healed = true;
     }
 }

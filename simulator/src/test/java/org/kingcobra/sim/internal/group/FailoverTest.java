@@ -59,7 +59,7 @@ class FailoverTest {
                 onAnswered(answered);
             } else if (event instanceof Sent sentEvent) {
                 onSent(sentEvent);
-            } else if (event instanceof Restored restored) {
+            } else if (event instanceof Restored) {
                 restores++;
             }
         }
