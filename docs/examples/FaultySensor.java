@@ -2,6 +2,7 @@ import java.util.*;
 import org.kingcobra.bft.*;
 import org.kingcobra.fusion.*;
 import org.kingcobra.fusion.service.*;
+import org.kingcobra.fusion.service.ChannelRules.*;
 
 /** A channel of four thermometers fuses their readings and names the faulty one. Needs brooks-iyengar. */
 public class FaultySensor {

@@ -39,8 +39,7 @@ class SimulationTest {
     void everybodyReadsTheSameGuestbook(Sim sim) {
         sim.stateMachine(Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("visitor " + client))
                 .byzantineClients(ClientFaultKind.CONFLICTING) // one signs two entries with one number
-                .mustReach(
-                        Mark.LEADER_CHANGED, Mark.RESTARTED_FROM_DISK); // Otherwise it has tested less than it claims.
+                .mustReach(Mark.LEADER_CHANGED, Mark.RESTARTED_FROM_DISK); // fails unless both have happened
     }
     // end
 

@@ -78,7 +78,7 @@ class InventoryUpgradeIT {
     /** Compiles the example as a user's class {@code shop.Inventory}, and returns its class path. */
     private Path release(int version) throws IOException {
         String source = patched(
-                Files.readString(Path.of("src/main/java/org/kingcobra/shop/Inventory.java")),
+                Files.readString(Path.of("../cli/tools/src/main/java/org/kingcobra/shop/Inventory.java")),
                 "package org.kingcobra.shop;",
                 "package shop;");
         if (version == 2) {
