@@ -37,7 +37,10 @@ final class HttpProblem extends Exception {
 
     /** The problem of a reply that is not done. */
     static HttpProblem of(Reply reply) {
-        return new HttpProblem(statusOf(reply), reply.statusName(), reply.toString());
+        String detail = reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)
+                ? "this Idempotency-Key was used for another request, so nothing was done: send a new key"
+                : reply.toString();
+        return new HttpProblem(statusOf(reply), reply.statusName(), detail);
     }
 
     static HttpResponseStatus statusOf(Reply reply) {

@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import javax.crypto.BadPaddingException;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
@@ -301,6 +302,11 @@ public final class Connection {
 
     static String describe(Throwable failure) {
         Throwable root = Throwables.getRootCause(failure);
+        if (root
+                instanceof
+                BadPaddingException) { // The JDK's TLS cannot decrypt the plain alert of a dialer that leaves.
+            return "a TLS record was unreadable, which is usual if the other side has given up its handshake";
+        }
         return root.getMessage() == null || root.getMessage().isEmpty() ? root.toString() : root.getMessage();
     }
 

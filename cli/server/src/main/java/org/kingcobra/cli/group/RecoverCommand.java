@@ -161,8 +161,8 @@ public final class RecoverCommand implements Callable<Integer> {
         lines.add("Everything that the old group executed after that batch is lost. Check the clients' records from "
                 + time + " on.");
         lines.addAll(recovery.warnings());
-        lines.add(
-                "The old group must stay stopped, or its coins exist twice. Destroy its replicas' keys, and keep its folders until this group has a backup.");
+        lines.add("The old group must stay stopped, or two groups give out the same coins and goods. "
+                + "Destroy its replicas' keys, and keep any folders that it still has until this group has a backup.");
         old.filter(RecoverCommand::isRunning)
                 .ifPresent(
                         running -> lines.add(

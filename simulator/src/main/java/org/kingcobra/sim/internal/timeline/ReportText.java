@@ -77,8 +77,9 @@ public final class ReportText {
         int clients = scenario.load().clients();
         lines.add("group: " + size.n() + " replicas of which " + size.f()
                 + (scenario.beyondBudget() ? " may be faulty, and more are let be, " : " may be faulty, ") + clients
-                + (clients == 1 ? " client" : " clients") + ", workload " + scenario.workload() + ", W "
-                + scenario.settings().window() + ", K " + scenario.settings().checkpointInterval()
+                + (clients == 1 ? " client" : " clients") + ", workload " + scenario.workload() + ", window "
+                + scenario.settings().window() + ", checkpoint interval "
+                + scenario.settings().checkpointInterval()
                 + NodeNames.deployment(scenario.deployment()));
         faults();
         lines.add(
