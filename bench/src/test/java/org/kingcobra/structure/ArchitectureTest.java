@@ -387,4 +387,10 @@ class ArchitectureTest {
                 Sets.symmetricDifference(new TreeSet<>(types), new TreeSet<>(Files.readAllLines(PUBLIC_TYPES))),
                 "The public types differ from " + PUBLIC_TYPES + ". If that is intended, change the list.");
     }
+
+    /** In Guava's edition for Android, which gRPC brings, the result of these methods is no supplier of the JDK. */
+    @Test
+    void librariesTakeGuavasSuppliersOnlyThroughLazy() {
+        forbid(in(LIBRARIES).and(not(called("Lazy"))), named("com\\.google\\.common\\.base\\.Suppliers"));
+    }
 }

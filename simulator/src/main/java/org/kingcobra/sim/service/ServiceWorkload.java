@@ -2,7 +2,6 @@ package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.base.Suppliers;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -22,6 +21,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check;
@@ -48,7 +48,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
     private static final List<Long> CLOCK_SPEEDS = List.of(1L, 1L, 1L, 100L, 30_000L);
 
     private static final List<Supplier<Identity>> CLIENTS = IntStream.range(0, Size.CLIENTS_MAX)
-            .<Supplier<Identity>>mapToObj(number -> Suppliers.memoize(() -> Identities.wellKnown("client " + number)))
+            .<Supplier<Identity>>mapToObj(number -> Lazy.of(() -> Identities.wellKnown("client " + number)))
             .toList();
 
     ServiceWorkload {

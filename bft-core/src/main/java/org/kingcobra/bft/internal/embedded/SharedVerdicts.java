@@ -1,11 +1,11 @@
 package org.kingcobra.bft.internal.embedded;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -37,7 +37,7 @@ final class SharedVerdicts implements SignatureCheck {
         Supplier<Boolean> verdict;
         synchronized (verdicts) {
             verdict = verdicts.computeIfAbsent(
-                    question, unused -> Suppliers.memoize(() -> signatures.verify(signer, message, signature)));
+                    question, unused -> Lazy.of(() -> signatures.verify(signer, message, signature)));
             if (verdicts.size() > KEPT_MAX) {
                 verdicts.remove(verdicts.keySet().iterator().next());
             }

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.net;
 
-import com.google.common.base.Suppliers;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
@@ -24,6 +23,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -139,7 +139,7 @@ public final class TlsContexts {
         own.certificate().checkValidity(Date.from(now));
         return new Issued(
                 build(SslContextBuilder.forClient().keyManager(own.key(), own.certificate())),
-                Suppliers.memoize(() -> accepting(own)),
+                Lazy.of(() -> accepting(own)),
                 now,
                 own.certificate().getNotAfter().toInstant(),
                 source);

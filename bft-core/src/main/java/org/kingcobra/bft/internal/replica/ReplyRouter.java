@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.replica;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
@@ -118,7 +118,7 @@ public final class ReplyRouter {
      * @param attestation the statement about the batch that this replica signs, once and only if somebody gets an answer
      */
     public void onExecuted(DecidedBatch batch, Execution execution, ByteString attestation) {
-        Supplier<ByteString> signature = Suppliers.memoize(() -> SignedReplies.sign(identity, attestation));
+        Supplier<ByteString> signature = Lazy.of(() -> SignedReplies.sign(identity, attestation));
         Map<ByteString, Routing> routed = routed(batch, execution);
         List<Digest> kept = new ArrayList<>(routed.size());
         long bytes = 0;

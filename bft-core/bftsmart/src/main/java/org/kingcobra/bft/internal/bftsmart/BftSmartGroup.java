@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.bftsmart;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.EngineGuarantees;
@@ -11,6 +10,7 @@ import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.embedded.LocalGroup;
 import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -20,7 +20,7 @@ final class BftSmartGroup extends LocalGroup<BftSmartReplica> {
     private final BftSmartEngine engine;
 
     BftSmartGroup(Genesis genesis, List<BftSmartReplica> replicas, BftSmartEngine engine, GroupOptions options) {
-        super(genesis, Suppliers.ofInstance(ConfigurationChain.of(genesis)), replicas, options);
+        super(genesis, Lazy.of(() -> ConfigurationChain.of(genesis)), replicas, options);
         this.engine = engine;
         open();
     }
