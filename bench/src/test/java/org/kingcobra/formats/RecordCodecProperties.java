@@ -151,10 +151,40 @@ class RecordCodecProperties {
         }
     }
 
+    @Property
+    void aRequestIsRefusedUnlessItIsTheOneEncodingWithZerosAdded(@ForAll("types") DrawnType type, @ForAll Random random)
+            throws InvalidProtocolBufferException {
+        ByteString valid = type.codec().encode(type.value(random));
+        for (int i = 0; i < 10; i++) {
+            ByteString bytes = damaged(valid, random);
+            Object value;
+            try {
+                value = type.codec().decodeRequest(bytes, 2);
+            } catch (MalformedStateException e) {
+                assertEquals(Optional.empty(), accepted(type.codec(), bytes, 2));
+                continue;
+            }
+            ByteString canonical = type.codec().encode(value);
+            assertEquals(
+                    DynamicMessage.parseFrom(type.message(), canonical),
+                    DynamicMessage.parseFrom(type.message(), bytes));
+            assertTrue(bytes.equals(canonical) || bytes.size() >= canonical.size() + 2);
+        }
+    }
+
+    private static String failure(RecordCodec<?> codec, ByteString request) {
+        try {
+            var unused = codec.decodeRequest(request, 1);
+            return "";
+        } catch (MalformedStateException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
     /** Empty for a refusal. Any other exception fails the test. */
     static <T> Optional<T> accepted(RecordCodec<T> codec, ByteString bytes, int version) {
         try {
-            return Optional.of(codec.decodeRequest(bytes, version));
+            return Optional.of(codec.decodeCanonical(bytes, version));
         } catch (MalformedStateException e) {
             return Optional.empty();
         }
@@ -199,6 +229,7 @@ class RecordCodecProperties {
                     accepted(type.olderCodec(), bytes, 1).isPresent(),
                     accepted(type.codec(), bytes, 1).isPresent(),
                     () -> HexFormat.of().formatHex(bytes.toByteArray()));
+            assertEquals(failure(type.olderCodec(), bytes), failure(type.codec(), bytes));
         }
     }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
 
 /**
  * A typed request as it travels: the payload of an operation with the tag {@link #TAG}. {@link Client#call} does all of
@@ -51,7 +52,7 @@ public record NamedRequest(String name, ByteString body) {
 
     /** Reads a payload. The result is empty if the bytes are not a named request. */
     public static Optional<NamedRequest> decode(ByteString payload) {
-        return CODEC.tryDecode(payload);
+        return asReplicasRead(CODEC, payload);
     }
 
     /** The request that a payload holds, if it is a valid one of this class. */
@@ -59,7 +60,15 @@ public record NamedRequest(String name, ByteString body) {
         RecordCodec<T> codec = RecordCodec.of(type);
         return decode(payload)
                 .filter(request -> request.name.equals(codec.name()))
-                .flatMap(request -> codec.tryDecode(request.body));
+                .flatMap(request -> asReplicasRead(codec, request.body));
+    }
+
+    private static <T> Optional<T> asReplicasRead(RecordCodec<T> codec, ByteString bytes) {
+        try {
+            return Optional.of(codec.decodeRequest(bytes, RecordCodec.NEWEST));
+        } catch (MalformedStateException e) {
+            return Optional.empty();
+        }
     }
 
     /** The codec of the answers to a class of requests. */

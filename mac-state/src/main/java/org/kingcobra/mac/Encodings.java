@@ -14,7 +14,7 @@ final class Encodings {
     /** Decodes untrusted bytes as a record, or returns why they are invalid. */
     static <T> Decoded<T> decode(Class<T> type, ByteString bytes) {
         try {
-            return Decoded.valid(RecordCodec.of(type).decodeRequest(bytes, RecordCodec.NEWEST));
+            return Decoded.valid(RecordCodec.of(type).decodeCanonical(bytes, RecordCodec.NEWEST));
         } catch (MalformedStateException e) {
             return Decoded.invalid(String.valueOf(e.getMessage()));
         }

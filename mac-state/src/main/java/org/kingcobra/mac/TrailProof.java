@@ -39,7 +39,7 @@ public record TrailProof(Trail trail, SpaceRoots opening) {
     /** Decodes a proof without verifying it. Invalid bytes give a reason, not an exception. */
     public static Decoded<TrailProof> decode(ByteString bytes) {
         try {
-            EncodedProof proof = RecordCodec.of(EncodedProof.class).decodeRequest(bytes, RecordCodec.NEWEST);
+            EncodedProof proof = RecordCodec.of(EncodedProof.class).decodeCanonical(bytes, RecordCodec.NEWEST);
             return Decoded.valid(new TrailProof(proof.trail, SpaceRoots.CODEC.decode(proof.opening)));
         } catch (MalformedStateException e) {
             return Decoded.invalid("expected a trail with its opening: " + e.getMessage());

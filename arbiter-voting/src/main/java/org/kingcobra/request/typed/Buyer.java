@@ -157,7 +157,7 @@ final class Buyer {
                     Statuses.of(MarketStatus.DEADLINE_PASSED), closed.id() + " got no reply, and was refunded");
         }
         try {
-            return Answer.done(codec.decodeRequest(reply, RecordCodec.NEWEST));
+            return Answer.done(codec.decodeCanonical(reply, RecordCodec.NEWEST));
         } catch (MalformedStateException e) {
             return Answer.refused(
                     Statuses.of(TypedMarket.Refusal.MALFORMED_GOODS), closed.id() + ": " + e.getMessage());

@@ -79,7 +79,7 @@ public final class RequestSchema<O, G> {
 
     private static <T> Optional<T> decode(RecordCodec<T> codec, ByteString bytes) {
         try {
-            return Optional.of(codec.decodeRequest(bytes, RecordCodec.NEWEST));
+            return Optional.of(codec.decodeCanonical(bytes, RecordCodec.NEWEST));
         } catch (MalformedStateException e) {
             return Optional.empty();
         }

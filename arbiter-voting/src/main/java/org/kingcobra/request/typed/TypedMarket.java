@@ -114,8 +114,8 @@ public final class TypedMarket {
             Duration timeFrame,
             Function<? super O, ? extends G> handler,
             Litigant.Policy policy) {
-        Seller.Handler onBytes = order ->
-                schema.encode(schema.goods(), handler.apply(schema.orders().decodeRequest(order, RecordCodec.NEWEST)));
+        Seller.Handler onBytes = order -> schema.encode(
+                schema.goods(), handler.apply(schema.orders().decodeCanonical(order, RecordCodec.NEWEST)));
         return offer(schema.definition(), price, timeFrame, onBytes, policy);
     }
 

@@ -33,14 +33,14 @@ public final class ProtoFile {
             // Otherwise the request was refused, and the result is text. A service's refusal is "NAME" or "NAME: explanation".
             // An event is published under its name as the topic, or under "name/subject".
             //
-            // A replica accepts only the canonical encoding of a request, which the usual libraries write:
+            // A replica accepts a request only in this form, which protobuf-java and protobufjs 7 and 8 write:
             // - Fields ascend by number. Each occurs once, or once for each element. None is unknown.
-            // - A scalar or an enum is left out if it is zero or empty, unless it is optional, repeated or in a oneof.
             // - Repeated numbers and enums are packed. Varints are as short as possible.
             // You must see to the rest:
             // - Set every field of a message type that is not optional or repeated, and one field of each oneof.
             // - Use only the enum values that are listed, and only the usual quiet NaN.
             // - Give the seconds and the nanos of a Duration the same sign. Nest messages at most 32 deep.
+            // A field that is zero or empty may be written or left out. The refusal of a malformed request names the field.
             // A later version may add fields to answers and events, so skip those that you do not know.
             """;
 

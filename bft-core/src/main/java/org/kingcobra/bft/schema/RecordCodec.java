@@ -213,12 +213,31 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Decodes bytes from anybody. It accepts only the one encoding that a value has in a version, with at most
-     * {@value #REQUEST_VALUES_MAX} values.
+     * Decodes a request from anybody, with at most {@value #REQUEST_VALUES_MAX} values. The bytes are the canonical encoding
+     * of the fields in a version, but a zero may be written. A constructor may tidy the fields, so different bytes can give
+     * one value.
+     *
+     * @throws MalformedStateException for any other bytes. Its message names the field or the constructor, and follows from
+     *     the bytes and the {@link #fingerprint}. Its cause has the reason, whose wording may differ between releases
+     */
+    @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.
+    public T decodeRequest(ByteString bytes, int version) throws MalformedStateException {
+        ValueReader reader = ValueReader.ofRequest(bytes, version);
+        try {
+            return (T) reader.whole(shape, bytes.size());
+        } catch (IOException | RuntimeException e) {
+            Invariants.stopUnlessCommon(e);
+            throw new MalformedStateException(reader.failure(), e);
+        }
+    }
+
+    /**
+     * Decodes a document from anybody, such as one that is signed or hashed. It accepts only the one encoding that a value
+     * has in a version, with at most {@value #REQUEST_VALUES_MAX} values.
      *
      * @throws MalformedStateException for any other bytes
      */
-    public T decodeRequest(ByteString bytes, int version) throws MalformedStateException {
+    public T decodeCanonical(ByteString bytes, int version) throws MalformedStateException {
         T value = read(bytes, new ValueReader(bytes, version, /* skipsUnknown= */ false, REQUEST_VALUES_MAX));
         try {
             if (encode(value, version).equals(bytes)) {
@@ -230,10 +249,10 @@ public final class RecordCodec<T> implements Codec<T> {
         throw new MalformedStateException("expected the canonical encoding of a " + name);
     }
 
-    /** As {@link #decodeRequest} with every field, for a document from anybody. It is empty for bytes that hold no value. */
+    /** As {@link #decodeCanonical} with every field. It is empty for bytes that hold no value. */
     public Optional<T> tryDecode(ByteString bytes) {
         try {
-            return Optional.of(decodeRequest(bytes, NEWEST));
+            return Optional.of(decodeCanonical(bytes, NEWEST));
         } catch (MalformedStateException e) {
             return Optional.empty();
         }

@@ -204,6 +204,8 @@ final class Shapes {
             return "which can be changed: use " + (raw == byte[].class ? "a ByteString" : "a List");
         } else if (raw == Void.class) {
             return "which has no value: use Answer.Done";
+        } else if (isKotlin(raw)) {
+            return "which is a Kotlin class: mark a data class with @JvmRecord, and use an enum with one constant for an object";
         } else if (!isConcrete) {
             return "which does not say what it holds: name its type arguments, in a record if need be";
         } else if (raw.getPackageName().equals("java.time")) {
@@ -213,6 +215,12 @@ final class Shapes {
         }
         return "which cannot be replicated: use a record, an enum, a sealed interface, a List, an Optional, a number, "
                 + "a String or a generated protobuf message";
+    }
+
+    private static boolean isKotlin(Class<?> type) {
+        return !type.isRecord()
+                && Arrays.stream(type.getDeclaredAnnotations())
+                        .anyMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"));
     }
 
     private Struct struct(TypeToken<?> token) {
@@ -301,9 +309,10 @@ final class Shapes {
             String name = type.getSimpleName();
             checkArgument(
                     type.isRecord() || type.isEnum(),
-                    "%s permits %s, which is neither a record nor an enum",
+                    "%s permits %s, %s",
                     union.name(),
-                    type.getName());
+                    type.getName(),
+                    isKotlin(type) ? advice(type, /* isConcrete= */ true) : "which is neither a record nor an enum");
             int number = FIRST_CASE_NUMBER + Math.floorMod(sha256Prefix(name), CASE_NUMBERS);
             for (Case other : cases) {
                 checkArgument(
@@ -463,7 +472,7 @@ final class Shapes {
         return number;
     }
 
-    /** {@link LocalDate#parse} allocates about 700 bytes. The check of the canonical encoding covers the hyphens. */
+    /** {@link LocalDate#parse} allocates about 700 bytes. The check of a request's spelling covers the hyphens. */
     private static LocalDate date(String text) {
         int end = text.length();
         return LocalDate.of(

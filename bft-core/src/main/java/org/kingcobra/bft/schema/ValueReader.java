@@ -3,12 +3,18 @@ package org.kingcobra.bft.schema;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.schema.Shape.Case;
@@ -22,13 +28,25 @@ import org.kingcobra.bft.schema.Shape.Scalar;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
 
-/** Reads one value. It does not check that the encoding is the canonical one: {@link RecordCodec} writes it again for that. */
+/**
+ * Reads one value. A reader of {@linkplain #ofRequest requests} accepts the bytes that {@link ValueWriter} writes for the
+ * given fields, and written zeros besides. So every parser finds the same fields in them. Other readers do not check the form.
+ */
 final class ValueReader {
+    private static final int VARINT_BITS = 7;
+
     private final CodedInputStream input;
     private final int version;
     private final boolean skipsUnknown;
     private long valuesLeft;
     private int depth;
+    private boolean isRequest;
+
+    /** The record that is being read, and its field, if the reader is within one. */
+    private @Nullable Struct atStruct;
+
+    private @Nullable Field atField;
+    private boolean isConstructing;
 
     /**
      * @param version fields, constants and cases of later versions count as unknown
@@ -41,6 +59,24 @@ final class ValueReader {
         this.valuesLeft = valuesMax;
     }
 
+    static ValueReader ofRequest(ByteString bytes, int version) {
+        ValueReader reader = new ValueReader(bytes, version, /* skipsUnknown= */ false, RecordCodec.REQUEST_VALUES_MAX);
+        reader.isRequest = true;
+        return reader;
+    }
+
+    /** Says where a read has failed. The text has only names that the type's fingerprint covers, so replicas agree on it. */
+    String failure() {
+        if (atStruct == null) {
+            return "check its encoding";
+        } else if (isConstructing) {
+            return "the constructor of " + atStruct.name() + " refuses its fields";
+        }
+        return atField == null
+                ? "check the numbers and the order of the fields of " + atStruct.name()
+                : "check the field " + atField.name() + " of " + atStruct.name();
+    }
+
     /** Reads up to the input's limit. A record's constructor may throw any {@link RuntimeException}. */
     private Object message(Shape shape) throws IOException {
         if (++depth > Values.DEPTH_MAX) {
@@ -48,7 +84,11 @@ final class ValueReader {
         }
         Object value;
         if (shape instanceof Struct struct) {
+            Struct outerStruct = atStruct;
+            Field outerField = atField;
             value = struct(struct);
+            atStruct = outerStruct;
+            atField = outerField;
         } else if (shape instanceof Union union) {
             value = union(union);
         } else {
@@ -65,11 +105,21 @@ final class ValueReader {
             known--;
         }
         count(known);
+        atStruct = struct;
+        atField = null;
         Object[] values = new Object[fields.size()];
-        for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+        int last = -1;
+        for (int tag = tag(); tag != 0; tag = tag()) {
             int index = WireFormat.getTagFieldNumber(tag) - 1;
             if (index < known) {
-                values[index] = field(fields.get(index).shape(), tag, values[index]);
+                Field field = fields.get(index);
+                atField = field;
+                if (isRequest) {
+                    checkPlace(field, tag, index - last);
+                }
+                values[index] = field(field.shape(), tag, values[index]);
+                atField = null;
+                last = index;
             } else {
                 skip(tag, struct.name());
             }
@@ -77,13 +127,53 @@ final class ValueReader {
         for (int i = 0; i < values.length; i++) {
             Object value = values[i] == null ? Values.zeroOf(fields.get(i).shape()) : values[i];
             if (value == null) {
+                atField = fields.get(i);
                 throw new IOException("expected the field " + fields.get(i).name() + " of " + struct.name());
             }
             values[i] = value instanceof ImmutableList.Builder<?> list ? list.build() : value;
         }
+        isConstructing = struct.type().isRecord();
         Object value = struct.constructor().apply(values);
         checkStaysEmpty(struct, values, value);
+        if (isRequest) {
+            checkTidying(struct, values, value);
+        }
+        isConstructing = false;
         return value;
+    }
+
+    /** @param advance the field's number less that of the field before it */
+    private static void checkPlace(Field field, int tag, int advance) throws IOException {
+        boolean isList = field.shape() instanceof ListOf;
+        boolean repeats = isList && !Values.isPacked(((ListOf) field.shape()).element());
+        require(advance >= (repeats ? 0 : 1), "expected each field once, by ascending number");
+        require(
+                !isList || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED,
+                "expected a packed list");
+    }
+
+    /**
+     * A record's constructor may tidy its fields. It runs at a Java client and again at each replica, so tidy fields must
+     * stay as they are. Two runs must agree too, or any caller could make the replicas diverge.
+     */
+    private static void checkTidying(Struct struct, Object[] given, Object value) throws IOException {
+        Object[] tidy = fieldsOf(struct, value);
+        if (Arrays.equals(given, tidy)) {
+            return;
+        }
+        require(struct.type().isRecord(), "expected nanos of less than a second, with the usual sign");
+        require(
+                Arrays.equals(tidy, fieldsOf(struct, struct.constructor().apply(given))),
+                "expected the constructor to make equal records of equal fields: use no clock and no random numbers in it");
+        require(
+                Arrays.equals(tidy, fieldsOf(struct, struct.constructor().apply(tidy))),
+                "expected the constructor to leave tidy fields as they are: compute in a factory method instead");
+    }
+
+    private static Object[] fieldsOf(Struct struct, Object value) {
+        Object[] values = new Object[struct.fields().size()];
+        Arrays.setAll(values, i -> struct.fields().get(i).accessor().apply(value));
+        return values;
     }
 
     /** With a default in a new field, a new release would store other bytes than an old one. */
@@ -125,7 +215,7 @@ final class ValueReader {
 
     private Object union(Union union) throws IOException {
         count(1);
-        int tag = input.readTag();
+        int tag = tag();
         for (Case each : union.cases()) {
             if (each.number() == WireFormat.getTagFieldNumber(tag) && each.since() <= version) {
                 Object value = tagged(each.shape(), tag);
@@ -145,7 +235,44 @@ final class ValueReader {
             valuesLeft = Wire.fieldsLeft(prototype, bytes, (int) valuesLeft);
             count(0);
         }
-        return DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(bytes);
+        Message message =
+                DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(bytes);
+        if (isRequest) {
+            ValueWriter.checkPlain(message, depth);
+            ByteString canonical = message.toByteString();
+            require(
+                    canonical.equals(bytes) || canonical.equals(withoutZeros(message.getDescriptorForType(), bytes)),
+                    "expected known fields, each once, by ascending number");
+        }
+        return message;
+    }
+
+    /** Leaves out the zeros that generated code does not write. The bytes have been parsed, so their depth is bounded. */
+    private static ByteString withoutZeros(Descriptor type, ByteString bytes) throws IOException {
+        CodedInputStream from = bytes.newCodedInput();
+        ByteString.Output kept = ByteString.newOutput();
+        CodedOutputStream to = CodedOutputStream.newInstance(kept, Long.SIZE);
+        while (!from.isAtEnd()) {
+            int start = from.getTotalBytesRead();
+            int tag = from.readTag();
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            if (field == null) {
+                return bytes;
+            } else if (field.getType() == FieldDescriptor.Type.MESSAGE
+                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                to.writeBytes(field.getNumber(), withoutZeros(field.getMessageType(), from.readBytes()));
+                continue;
+            }
+            int valueStart = from.getTotalBytesRead();
+            from.skipField(tag);
+            int end = from.getTotalBytesRead();
+            boolean isZero = IntStream.range(valueStart, end).allMatch(at -> bytes.byteAt(at) == 0);
+            if (!isZero || field.hasPresence() || field.isRepeated()) {
+                to.writeRawBytes(bytes.substring(start, end));
+            }
+        }
+        to.flush();
+        return kept.toByteString();
     }
 
     /** Reads all of the input as a message. */
@@ -165,9 +292,14 @@ final class ValueReader {
         if (shape instanceof Scalar scalar) {
             return scalar(scalar);
         } else if (shape instanceof Converted converted) {
-            return converted.fromScalar().apply(scalar(converted.scalar()));
+            Object scalar = scalar(converted.scalar());
+            Object value = converted.fromScalar().apply(scalar);
+            require(
+                    !isRequest || converted.toScalar().apply(value).equals(scalar),
+                    "expected a value in its range and in its usual spelling");
+            return value;
         } else if (shape instanceof Enumeration enumeration) {
-            int ordinal = input.readEnum();
+            int ordinal = int32();
             if (ordinal < 0
                     || ordinal >= enumeration.constants().size()
                     || enumeration.since().get(ordinal) > version) {
@@ -183,7 +315,7 @@ final class ValueReader {
 
     /** Reads a length that fits into the enclosing message. */
     private int length() throws IOException {
-        int length = input.readRawVarint32();
+        int length = int32();
         if (length < 0 || length > input.getBytesUntilLimit()) {
             throw new IOException("expected a length within its message, got " + length);
         }
@@ -192,14 +324,76 @@ final class ValueReader {
 
     private Object scalar(Scalar scalar) throws IOException {
         return switch (scalar) {
-            case BOOL -> (Object) input.readBool();
-            case INT32 -> (Object) input.readInt32();
-            case INT64 -> (Object) input.readInt64();
-            case FLOAT -> (Object) input.readFloat();
-            case DOUBLE -> (Object) input.readDouble();
-            case STRING -> input.readStringRequireUtf8();
-            case BYTES -> input.readBytes();
+            case BOOL -> {
+                long value = varint();
+                require(!isRequest || value >>> 1 == 0, "expected 0 or 1");
+                yield (Object) (value != 0);
+            }
+            case INT32 -> (Object) int32();
+            case INT64 -> (Object) varint();
+            case FLOAT -> {
+                int bits = input.readRawLittleEndian32();
+                float value = Float.intBitsToFloat(bits);
+                require(!isRequest || Float.floatToIntBits(value) == bits, "expected the usual quiet NaN");
+                yield (Object) value;
+            }
+            case DOUBLE -> {
+                long bits = input.readRawLittleEndian64();
+                double value = Double.longBitsToDouble(bits);
+                require(!isRequest || Double.doubleToLongBits(value) == bits, "expected the usual quiet NaN");
+                yield (Object) value;
+            }
+            case STRING -> isRequest ? text() : input.readStringRequireUtf8();
+            case BYTES -> isRequest ? bytes() : input.readBytes();
         };
+    }
+
+    private String text() throws IOException {
+        ByteString bytes = bytes();
+        require(bytes.isValidUtf8(), "expected UTF-8");
+        return bytes.toStringUtf8();
+    }
+
+    private ByteString bytes() throws IOException {
+        return UnsafeByteOperations.unsafeWrap(input.readRawBytes(length())); // Nobody else has that array.
+    }
+
+    /** It is 0 at the end of a message. */
+    private int tag() throws IOException {
+        if (!isRequest || input.isAtEnd()) {
+            return input.readTag();
+        }
+        int tag = int32();
+        require(WireFormat.getTagFieldNumber(tag) > 0, "expected field numbers from 1");
+        return tag;
+    }
+
+    private int int32() throws IOException {
+        long value = varint();
+        require(!isRequest || value == (int) value, "expected a number of 32 bits");
+        return (int) value;
+    }
+
+    private long varint() throws IOException {
+        if (!isRequest) {
+            return input.readRawVarint64();
+        }
+        long value = 0;
+        for (int shift = 0; ; shift += VARINT_BITS) {
+            byte next = input.readRawByte();
+            require(shift < Long.SIZE - 1 || next == 1, "expected a number of 64 bits");
+            value |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                require(next > 0 || shift == 0, "expected the shortest varint");
+                return value;
+            }
+        }
+    }
+
+    private static void require(boolean condition, String expected) throws IOException {
+        if (!condition) {
+            throw new IOException(expected);
+        }
     }
 
     private void skip(int tag, String message) throws IOException {

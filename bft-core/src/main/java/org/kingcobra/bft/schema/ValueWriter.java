@@ -140,7 +140,7 @@ final class ValueWriter {
     }
 
     /** A parser keeps fields that it does not know, and two replicas may know different ones. */
-    private static void checkPlain(Message message, int depth) {
+    static void checkPlain(Message message, int depth) {
         checkArgument(
                 depth <= Values.DEPTH_MAX && message.getUnknownFields().getSerializedSize() == 0,
                 "expected a %s without unknown fields, nested at most %s deep",

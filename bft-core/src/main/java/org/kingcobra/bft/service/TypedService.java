@@ -29,6 +29,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -269,17 +270,15 @@ final class TypedService implements Dispatcher {
     /** The charge and the refusal follow from the bytes and the version alone, so all releases agree on them. */
     @SuppressWarnings("unchecked") // The handler returns the declared type.
     private Reply answer(Handler handler, NamedRequest request, Invocation call) {
-        int size = request.body().size();
-        work().spend(REQUEST_STEPS
-                + (long) STEPS_PER_DENSE_BYTE * Math.min(size, DENSE_REQUEST_BYTES)
-                + size / ServiceState.BYTES_PER_STEP);
         Object decoded;
         try {
-            decoded = handler.declaration().type().decodeRequest(request.body(), state.version());
+            decoded = decode(handler, request);
         } catch (MalformedStateException e) {
-            work().spend(MALFORMED_STEPS);
+            if (e.getCause() instanceof RefusedException refusal) {
+                throw refusal; // The author of a constructor has chosen this answer, as that of a handler may.
+            }
             return Reply.malformed("expected a valid " + request.name() + " as version " + state.version() + " of "
-                    + state.space().name() + " has it, in its canonical encoding");
+                    + state.space().name() + " has it: " + e.getMessage());
         }
         Object result = handler.function().apply(decoded, call);
         checkState(result != null, "the handler of %s has returned null: answer with an Optional", request.name());
@@ -288,6 +287,29 @@ final class TypedService implements Dispatcher {
         // The work is done, so undoing it would save nothing. A later command of the batch waits for it.
         work().count(1L + answer.size() / ServiceState.BYTES_PER_STEP);
         return Reply.done(answer);
+    }
+
+    private Object decode(Handler handler, NamedRequest request) throws MalformedStateException {
+        int size = request.body().size();
+        work().spend(REQUEST_STEPS
+                + (long) STEPS_PER_DENSE_BYTE * Math.min(size, DENSE_REQUEST_BYTES)
+                + size / ServiceState.BYTES_PER_STEP);
+        try {
+            return handler.declaration().type().decodeRequest(request.body(), state.version());
+        } catch (MalformedStateException e) {
+            work().spend(MALFORMED_STEPS);
+            throw e;
+        }
+    }
+
+    @Override
+    public Reply explain(NamedRequest request) {
+        try {
+            var unused = decode(requireNonNull(inForce(requests, request.name())), request);
+            return Reply.DONE;
+        } catch (MalformedStateException e) {
+            return Explain.answer(requireNonNull(e.getCause()));
+        }
     }
 
     Reply runTimer(String name, ByteString body, Ordered cause, Context context) {

@@ -55,6 +55,7 @@ import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
 import org.kingcobra.bft.schema.ApiSchema.Kind;
@@ -346,7 +347,7 @@ public final class HttpApi {
         if (receipt.isPresent()) {
             return response(HttpProblem.statusOf(reply), RECEIPT, receipt.get().file());
         } else if (!reply.isDone()) {
-            throw HttpProblem.of(reply);
+            throw HttpProblem.of(Explain.withReason(client, NamedRequest.TAG, payload, reply));
         }
         return response(HttpResponseStatus.OK, JSON, ByteString.copyFromUtf8(decoded(known, path, reply.result())));
     }

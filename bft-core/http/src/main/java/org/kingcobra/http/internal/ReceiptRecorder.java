@@ -14,6 +14,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -57,9 +58,10 @@ public final class ReceiptRecorder implements Client {
 
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        boolean isDescribe = service == NamedRequest.TAG
-                && NamedRequest.decode(query, Describe.class).isPresent();
-        if (!recordsQueries || isDescribe) {
+        boolean isNeverOrdered = service == NamedRequest.TAG
+                && (NamedRequest.decode(query, Describe.class).isPresent()
+                        || NamedRequest.decode(query, Explain.class).isPresent());
+        if (!recordsQueries || isNeverOrdered) {
             return client.submitRead(service, query);
         } else if (++queries > 1) {
             receipt = Optional.empty();

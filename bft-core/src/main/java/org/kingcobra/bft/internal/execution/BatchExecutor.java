@@ -19,10 +19,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
@@ -36,6 +38,7 @@ import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -341,7 +344,9 @@ public final class BatchExecutor {
                 CoreStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
             Optional<Reply> page = env.services.describe(query);
             page.ifPresent(found -> env.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX - DESCRIBE_STEPS));
-            reply = page.orElse(reply);
+            reply = page.or(() -> NamedRequest.decode(query, Explain.class)
+                            .map(asked -> query(NamedRequest.TAG, asked.payload(), Dispatcher::explain)))
+                    .orElse(reply);
         }
         env.journal.commit();
         return reply;
@@ -357,8 +362,12 @@ public final class BatchExecutor {
         return env.failures.take();
     }
 
-    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     private Reply query(int tag, ByteString query) {
+        return query(tag, query, Dispatcher::ask);
+    }
+
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
+    private Reply query(int tag, ByteString query, BiFunction<Dispatcher, NamedRequest, Reply> named) {
         if (tag == CoreCommands.TAG) {
             return env.commands.query(query);
         }
@@ -372,7 +381,7 @@ public final class BatchExecutor {
         try {
             Service target = env.services.at(route.position());
             Reply reply = route.request().isPresent()
-                    ? ((Dispatcher) target).ask(route.request().get())
+                    ? named.apply((Dispatcher) target, route.request().get())
                     : target.read(query);
             boolean fits = reply.result().size() <= Limits.RESULT_BYTES_MAX;
             return fits ? reply : Reply.refused(CoreStatus.RESULT_TOO_LARGE);

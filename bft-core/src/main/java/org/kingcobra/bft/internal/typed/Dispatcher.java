@@ -43,6 +43,9 @@ public interface Dispatcher extends Service {
     /** Answers a query that it {@link #handles}, as {@link #read} does. */
     Reply ask(NamedRequest query);
 
+    /** Answers an {@link Explain} about a request that it {@link #handles}. It runs no handler. */
+    Reply explain(NamedRequest request);
+
     /** Passes an event that any service has {@link Context#broadcast} to its listeners. */
     void hear(Object event, Ordered cause, Context context);
 }

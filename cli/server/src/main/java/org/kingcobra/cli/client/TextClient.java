@@ -26,6 +26,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.RecordRefusal;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.client.TextReply.Kind;
@@ -184,7 +185,10 @@ final class TextClient {
         if (tries > 1 && hasLostItsCoins(reply)) {
             return run(verb, arguments, key, tries - 1);
         }
-        return makeFinal(verb, key, describe(verb, plan.text(), reply));
+        return makeFinal(
+                verb,
+                key,
+                describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply)));
     }
 
     private static boolean hasLostItsCoins(Reply reply) {

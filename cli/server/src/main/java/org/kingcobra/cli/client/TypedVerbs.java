@@ -19,6 +19,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
@@ -55,7 +56,9 @@ final class TypedVerbs {
         return entry.kind() == Kind.QUERY
                 ? Interpreter.Plan.answered(answer(
                         name,
-                        Interpreter.done(client.read(NamedRequest.TAG, payload)).result()))
+                        Interpreter.done(Explain.withReason(
+                                        client, NamedRequest.TAG, payload, client.read(NamedRequest.TAG, payload)))
+                                .result()))
                 : new Interpreter.Plan(NamedRequest.TAG, payload, name);
     }
 
