@@ -33,8 +33,8 @@ restock() {
 
 start
 grep -o 'Spring Boot ::.*' application.log
-expect '{"free":5,"held":0}' "$(restock)"
-expect '{"free":5,"held":0}' "$(restock)"
+expect '{"free":"5","held":"0"}' "$(restock)"
+expect '{"free":"5","held":"0"}' "$(restock)"
 
 echo '{}' >package.json
 npm install --silent --ignore-scripts openapi-typescript@7.13.0 openapi-fetch@0.17.0 typescript@5.9.3
@@ -47,5 +47,5 @@ echo "After SIGTERM and a restart:"
 kill $application
 wait
 start
-expect '{"free":5,"held":0}' "$(restock)"
-expect '{"free":3,"held":2}' "$(call '/inventory/StockOf?sku=tea')"
+expect '{"free":"5","held":"0"}' "$(restock)"
+expect '{"free":"3","held":"2"}' "$(call '/inventory/StockOf?sku=tea')"

@@ -35,7 +35,7 @@ class TamperedReplicaIT {
             ./kingcobra init --replicas 4 --standbys 1 --dir shop --port 7410
             for id in 0 1 2 4; do ./kingcobra replica --config shop/group.yaml --id $id --service shop.Inventory & done
             ./kingcobra replica --config shop/group.yaml --id 3 --service inventory=shop.TamperedInventory &
-            ./kingcobra client --config shop/group.yaml --as alice call Restock '{"sku":"tea","amount":5}' # prints {"free":5,"held":0}
+            ./kingcobra client --config shop/group.yaml --as alice call Restock '{"sku":"tea","amount":5}' # prints {"free":"5","held":"0"}
             ./kingcobra reconfigure --config shop/group.yaml await 4 # prints configuration 1 with voters [0, 1, 2, 4]
             ./kingcobra faults --config shop/group.yaml --proofs proofs # prints replica 3 signed false results ... replaced by standby 4
             ./kingcobra verify proofs/conviction-1.cbor --config shop/group.yaml # prints VALID ... The group convicted replica 3

@@ -224,11 +224,11 @@ class InventoryUpgradeIT {
         GroupConfig config = GroupConfig.load(Path.of(groupFile()));
         try (OldBuyer buyer = new OldBuyer(Clients.connect(config, config.identity("bob"), LONG_TIMEOUT))) {
             String hold = call(0, "Reserve", "{\"sku\":\"tea\",\"amount\":2,\"time\":\"1d\"}");
-            String cancel = "{\"hold\":" + hold.replaceAll("\\{\"id\":(\\d+),.*", "$1") + "}";
+            String cancel = "{\"hold\":" + hold.replaceAll("\\{\"id\":\"(\\d+)\",.*", "$1") + "}";
             for (int id = 0; id < REPLICAS; id++) {
                 if (id == REPLICAS - 1) {
                     assertTrue(call(2, "Cancel", cancel).contains("Confirm, Reserve, Restock, StockOf"));
-                    assertEquals("{\"free\":0,\"held\":0}", call(0, "StockOf", "{\"sku\":\"rum\"}"));
+                    assertEquals("{\"free\":\"0\",\"held\":\"0\"}", call(0, "StockOf", "{\"sku\":\"rum\"}"));
                 }
                 buyer.awaitPurchases();
                 requireNonNull(processes.get(id)).destroy();
@@ -244,7 +244,7 @@ class InventoryUpgradeIT {
             assertEquals("kingcobra: REFUSED NO_SUCH_HOLD", call(1, "Cancel", cancel));
             long bought = buyer.finish();
             String stock = run(0, "client", "--config", groupFile(), "call", "StockOf", "{\"sku\":\"tea\"}");
-            assertSoldOnlySinceTheSwitch(bought, Long.parseLong(stock.replaceAll(".*\"sold\":(\\d+)}", "$1")));
+            assertSoldOnlySinceTheSwitch(bought, Long.parseLong(stock.replaceAll(".*\"sold\":\"(\\d+)\"}", "$1")));
             assertAnExpiryIsWatched(buyer.client);
         }
         await(() -> CommandRun.of("status", "--config", groupFile()).status() == ExitCode.OK);
@@ -262,7 +262,7 @@ class InventoryUpgradeIT {
                 });
         assertLinesMatch(
                 List.of(
-                        "\\{\"hold\":\\{\"id\":\\d+,\"owner\":\"\\p{XDigit}{64}\",\"sku\":\"tea\",\"amount\":7,\"timer\":\\{.*}}}",
+                        "\\{\"hold\":\\{\"id\":\"\\d+\",\"owner\":\"\\p{XDigit}{64}\",\"sku\":\"tea\",\"amount\":7,\"timer\":\\{.*}}}",
                         "kingcobra: watching Expired"),
                 watched.join().lines().toList());
     }

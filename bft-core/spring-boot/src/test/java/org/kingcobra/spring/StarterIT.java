@@ -218,8 +218,8 @@ class StarterIT {
         ConfigurableApplicationContext application = start("server.port=0 kingcobra.http.port=0", OneService.class);
         Client client = application.getBean(Client.class);
 
-        assertEquals("200 1", send(add("http", application, "first")));
-        assertEquals("200 1", send(add("http", application, "first")));
+        assertEquals("200 '1'", send(add("http", application, "first")));
+        assertEquals("200 '1'", send(add("http", application, "first")));
         assertEquals(3, client.call(new Tally.Add(2)));
         assertThrows(RefusedException.class, () -> client.call(new Tally.Add(0)));
 
@@ -244,7 +244,7 @@ class StarterIT {
         String properties = "kingcobra.http.port=0 kingcobra.embedded.folder=FOLDER";
         ConfigurableApplicationContext first = start("server.port=0 " + properties, OneService.class, LateCaller.class);
         ClientId key = first.getBean(Client.class).id();
-        assertEquals("200 1", send(add("http", first, "first")));
+        assertEquals("200 '1'", send(add("http", first, "first")));
         CompletableFuture<HttpResponse<String>> late = http.sendAsync(
                 web(first, "/late").POST(HttpRequest.BodyPublishers.noBody()).build(),
                 HttpResponse.BodyHandlers.ofString());
@@ -254,7 +254,7 @@ class StarterIT {
 
         ConfigurableApplicationContext second = start(properties, OneService.class);
         assertEquals(key, second.getBean(Client.class).id());
-        assertEquals("200 1", send(add("http", second, "first")));
+        assertEquals("200 '1'", send(add("http", second, "first")));
         assertEquals(10_011, second.getBean(Client.class).call(new Tally.Total()));
         second.close();
 
@@ -379,7 +379,7 @@ class StarterIT {
                 OneService.class);
 
         assertContains("WRONG_TOKEN", send(add("https", application, "first")));
-        assertEquals("200 1", send(add("https", application, "first").header("Authorization", "Bearer " + TOKEN)));
+        assertEquals("200 '1'", send(add("https", application, "first").header("Authorization", "Bearer " + TOKEN)));
     }
 
     @ParameterizedTest

@@ -416,7 +416,8 @@ public final class HttpApi {
         exchange.stream(client.subscribe(topic, event -> {
             long before = last.getAndSet(event.number());
             if (before >= 0 && event.number() != before + 1) {
-                exchange.send("event: gap\ndata: {\"after\":" + before + ",\"next\":" + event.number() + "}\n\n");
+                exchange.send(
+                        "event: gap\ndata: {\"after\":\"" + before + "\",\"next\":\"" + event.number() + "\"}\n\n");
             }
             exchange.send("id: " + event.number() + "\ndata: " + decoded(known, path, event.payload()) + "\n\n");
         }));

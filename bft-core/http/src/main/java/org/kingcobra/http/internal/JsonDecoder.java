@@ -24,7 +24,10 @@ import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
-/** Prints an encoded value of a type of an {@link ApiSchema} as one line of JSON, in ASCII. {@link JsonEncoder} reads it. */
+/**
+ * Prints an encoded value of a type of an {@link ApiSchema} as one line of JSON, in ASCII. {@link JsonEncoder} reads it.
+ * Exact and 64-bit numbers are strings, as in the JSON of Protocol Buffers, because JavaScript would round them.
+ */
 public final class JsonDecoder {
     /** A type may contain itself, and the bytes of a receipt may be anybody's. */
     private static final int DEPTH_MAX = 128;
@@ -138,18 +141,21 @@ public final class JsonDecoder {
             case RECORD, BOX, UNION, GENERATED, DURATION, INSTANT -> nested(type, input.readBytes());
             case ENUM -> quoted(member(type, input.readEnum()).name());
             case BOOL -> Boolean.toString(input.readBool());
-            case BYTE, SHORT, INT32, INT64 -> Long.toString(input.readInt64());
-            case UINT32, UINT64 -> Long.toUnsignedString(input.readUInt64());
-            case SINT32, SINT64 -> Long.toString(input.readSInt64());
+            case BYTE, SHORT, INT32 -> Long.toString(input.readInt64());
+            case INT64 -> quoted(Long.toString(input.readInt64()));
+            case UINT32 -> Long.toUnsignedString(input.readUInt64());
+            case UINT64 -> quoted(Long.toUnsignedString(input.readUInt64()));
+            case SINT32 -> Long.toString(input.readSInt64());
+            case SINT64 -> quoted(Long.toString(input.readSInt64()));
             case FIXED32 -> Integer.toUnsignedString(input.readFixed32());
-            case FIXED64 -> Long.toUnsignedString(input.readFixed64());
+            case FIXED64 -> quoted(Long.toUnsignedString(input.readFixed64()));
             case SFIXED32 -> Integer.toString(input.readSFixed32());
-            case SFIXED64 -> Long.toString(input.readSFixed64());
+            case SFIXED64 -> quoted(Long.toString(input.readSFixed64()));
             case FLOAT -> real(Float.toString(input.readFloat()));
             case DOUBLE -> real(Double.toString(input.readDouble()));
             case CHARACTER -> "\"" + escaped((char) input.readInt32()) + "\"";
             case STRING, UUID, LOCAL_DATE -> SafeText.json(input.readBytes());
-            case BIG_DECIMAL, BIG_INTEGER -> new BigDecimal(input.readString()).toString();
+            case BIG_DECIMAL, BIG_INTEGER -> quoted(new BigDecimal(input.readString()).toString());
             case BYTES, CLIENT_ID, DIGEST -> quoted(HexFormat.of().formatHex(input.readByteArray()));
         };
     }

@@ -182,10 +182,10 @@ class HttpGatewayIT {
     @Test
     void commandsAndQueriesAreAnsweredAndFailuresAreProblems() throws Exception {
         serve();
-        assertEquals("200 {'amount':3}", outcome(add(3)));
-        assertEquals("200 {'amount':3}", outcome(get("/shelf/CountOf?sku=tea")));
-        assertEquals("200 {'amount':3}", outcome(post("/shelf/CountOf", "{'sku':'tea'}")));
-        assertEquals("200 {'amount':0}", outcome(get("/shelf/CountOf?sku=tea;x")));
+        assertEquals("200 {'amount':'3'}", outcome(add(3)));
+        assertEquals("200 {'amount':'3'}", outcome(get("/shelf/CountOf?sku=tea")));
+        assertEquals("200 {'amount':'3'}", outcome(post("/shelf/CountOf", "{'sku':'tea'}")));
+        assertEquals("200 {'amount':'0'}", outcome(get("/shelf/CountOf?sku=tea;x")));
         assertEquals("400 INVALID_REQUEST", outcome(get("/shelf/events/Added?sku=tea")));
         assertEquals("409 NOT_POSITIVE", outcome(add(0)));
         assertEquals("400 INVALID_REQUEST", outcome(post("/shelf/Add", "{'sku':'tea'}")));
@@ -193,19 +193,19 @@ class HttpGatewayIT {
         assertEquals("404 UNKNOWN_PATH", outcome(post("/shelf/Take", "{}")));
         assertEquals("405 WRONG_METHOD", outcome(get("/shelf/Add?sku=tea&amount=1")));
         assertEquals("413 BODY_TOO_LARGE", outcome(post("/shelf/Echo", " ".repeat(HttpListener.BODY_BYTES_MAX + 1))));
-        assertEquals("200 {'amount':3}", outcome(get("/shelf/CountOf?sku=tea")));
+        assertEquals("200 {'amount':'3'}", outcome(get("/shelf/CountOf?sku=tea")));
     }
 
     @Test
     void aRepeatedPostTakesEffectOnceAlsoThroughAnotherGateway() throws Exception {
         serve();
-        assertEquals("200 {'amount':3}", outcome(add(3).header("Idempotency-Key", "order-1")));
+        assertEquals("200 {'amount':'3'}", outcome(add(3).header("Idempotency-Key", "order-1")));
         serve();
-        assertEquals("200 {'amount':3}", outcome(add(3).header("Idempotency-Key", "\"order-1\"")));
+        assertEquals("200 {'amount':'3'}", outcome(add(3).header("Idempotency-Key", "\"order-1\"")));
         assertEquals(new Shelf.Count(3), RequestIds.call(client, "order-1", new Shelf.Add("tea", 3, Optional.empty())));
         assertEquals("422 ID_USED_FOR_ANOTHER_REQUEST", outcome(add(4).header("Idempotency-Key", "order-1")));
         assertEquals("400 INVALID_REQUEST", outcome(add(4).header("Idempotency-Key", "two words")));
-        assertEquals("200 {'amount':3}", outcome(get("/shelf/CountOf?sku=tea")));
+        assertEquals("200 {'amount':'3'}", outcome(get("/shelf/CountOf?sku=tea")));
 
         String longText = "x".repeat(2 * IdempotencyService.OUTCOME_BYTES_MAX);
         HttpRequest.Builder echo =
@@ -230,8 +230,8 @@ class HttpGatewayIT {
     @Test
     void eventsAreStreamedWithTheirNumbersAndAGapIsReported() throws Exception {
         serve();
-        assertEquals("200 {'amount':1}", outcome(add(1)));
-        assertEquals("200 {'amount':3}", outcome(add(2)));
+        assertEquals("200 {'amount':'1'}", outcome(add(1)));
+        assertEquals("200 {'amount':'3'}", outcome(add(2)));
         Awaitility.await()
                 .until(() -> IntStream.range(0, 4)
                                 .mapToLong(replica -> group.status(replica).sequence())
@@ -242,12 +242,12 @@ class HttpGatewayIT {
                         get("/shelf/events/Added").header("Last-Event-ID", "1").build(),
                         HttpResponse.BodyHandlers.ofLines())
                 .body()) {
-            assertEquals("200 {'amount':6}", outcome(add(3)));
-            assertEquals("200 {'amount':10}", outcome(add(4)));
+            assertEquals("200 {'amount':'6'}", outcome(add(3)));
+            assertEquals("200 {'amount':'10'}", outcome(add(4)));
             assertEquals(
                     List.of(
                             "event: gap",
-                            "data: {'after':1,'next':3}",
+                            "data: {'after':'1','next':'3'}",
                             "id: 3",
                             "data: {'sku':'tea','amount':3}",
                             "id: 4",
@@ -290,7 +290,7 @@ class HttpGatewayIT {
         sell("rice");
         serve();
         assertEquals(
-                "event: Paid | id: 4 | data: {'receipt':2} | event: Sold | id: 5 | data: {'sku':'rice'}",
+                "event: Paid | id: 4 | data: {'receipt':'2'} | event: Sold | id: 5 | data: {'sku':'rice'}",
                 read(open(get("/till/events?types=Sold,Paid&after=oldest").header("Last-Event-ID", ids.get(1))), 6));
         assertEquals("id: 3 | data: {'sku':'milk'}", read(open(get("/till/events/Sold?after=oldest")), 2));
     }
@@ -345,7 +345,7 @@ class HttpGatewayIT {
         assertEquals("401 WRONG_TOKEN", outcome(add(3).header("Authorization", "Bearer " + TOKEN + "x")));
         try (Socket first = send("");
                 Socket second = send("")) {
-            assertEquals("200 {'amount':3}", outcome(add(3).header("Authorization", "Bearer " + TOKEN)));
+            assertEquals("200 {'amount':'3'}", outcome(add(3).header("Authorization", "Bearer " + TOKEN)));
             assertEquals(-1, first.getInputStream().read());
             assertTrue(second.isConnected());
         }
@@ -359,7 +359,7 @@ class HttpGatewayIT {
                 talk("POST /shelf/Add HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: "
                         + body.length() + "\r\n\r\n" + body
                         + "GET /shelf/CountOf?sku=tea HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-        assertTrue(answers.matches("(?s)(HTTP/1.1 200.*\\{\"amount\":5}){2}"), answers);
+        assertTrue(answers.matches("(?s)(HTTP/1.1 200.*\\{\"amount\":\"5\"}){2}"), answers);
     }
 
     @Test

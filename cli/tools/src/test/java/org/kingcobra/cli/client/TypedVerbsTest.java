@@ -89,14 +89,14 @@ class TypedVerbsTest {
     @Test
     void commandsAndQueriesAreAnsweredInJsonAndRefusalsByName() {
         assertDialogue("""
-                call Restock {"sku": "green tea", "amount": 5} => OK {"free":5,"held":0}
-                call Reserve {"sku":"green tea","amount":3,"time":"60s"} => OK {"id":1,"owner":"$ALICE","sku":"green tea","amount":3,"timer":{"dueMicros":60000000,"number":1}}
+                call Restock {"sku": "green tea", "amount": 5} => OK {"free":"5","held":"0"}
+                call Reserve {"sku":"green tea","amount":3,"time":"60s"} => OK {"id":"1","owner":"$ALICE","sku":"green tea","amount":3,"timer":{"dueMicros":"60000000","number":"1"}}
                 call Reserve {"sku":"green tea","amount":3,"time":"PT1M"} => REFUSED OUT_OF_STOCK
-                call StockOf {"sku":"green tea"} => OK {"free":2,"held":3}
-                query StockOf {"sku":""} => OK {"free":0,"held":0}
+                call StockOf {"sku":"green tea"} => OK {"free":"2","held":"3"}
+                query StockOf {"sku":""} => OK {"free":"0","held":"0"}
                 query Confirm {"hold":1} => INVALID Confirm is a command: .*
                 call zoo.Close => REFUSED KIWI it is awake
-                call zoo.Echo {"animal":{"Bird":"KIWI"},"marks":[0,null],"keeper":"alice","nap":"-1.5m","fee":1.50} => OK {"animal":{"Bird":"KIWI"},"marks":[0,null],"keeper":"$ALICE","nap":"PT-1M-30S","fee":1.50,"age":0}
+                call zoo.Echo {"animal":{"Bird":"KIWI"},"marks":[0,null],"keeper":"alice","nap":"-1.5m","fee":1.50} => OK {"animal":{"Bird":"KIWI"},"marks":[0,null],"keeper":"$ALICE","nap":"PT-1M-30S","fee":"1.50","age":0}
                 """);
     }
 
@@ -138,7 +138,7 @@ class TypedVerbsTest {
     void aCommandUnderARequestIdTakesEffectOnce() {
         for (int i = 0; i < 2; i++) {
             assertEquals(
-                    "OK {\"free\":5,\"held\":0}",
+                    "OK {\"free\":\"5\",\"held\":\"0\"}",
                     alice.execute("call Restock {\"sku\":\"tea\",\"amount\":5}", Optional.of("a"), 0)
                             .toString());
         }
@@ -155,8 +155,8 @@ class TypedVerbsTest {
                 """);
         group.advance(Duration.ofSeconds(1));
         assertEquals(
-                List.of("{\"hold\":{\"id\":1,\"owner\":\"" + AddressBook.hex(ALICE)
-                        + "\",\"sku\":\"tea\",\"amount\":3,\"timer\":{\"dueMicros\":500000,\"number\":1}}}"),
+                List.of("{\"hold\":{\"id\":\"1\",\"owner\":\"" + AddressBook.hex(ALICE)
+                        + "\",\"sku\":\"tea\",\"amount\":3,\"timer\":{\"dueMicros\":\"500000\",\"number\":\"1\"}}}"),
                 lines);
     }
 

@@ -161,7 +161,7 @@ class VerifyCommandTest {
                         "",
                         "It proves:",
                         "  The key alice sent the command Restock: {\"sku\":\"tea\",\"amount\":5}",
-                        "  The group answered it in batch \\d+: \\{\"free\":5,\"held\":0}",
+                        "  The group answered it in batch \\d+: \\{\"free\":\"5\",\"held\":\"0\"}",
                         "  Of the 4 voters of configuration 0, replicas \\d, \\d, \\d signed this. That is a quorum.",
                         "",
                         "Its limits:",
@@ -170,7 +170,7 @@ class VerifyCommandTest {
         assertSays(
                 ExitCode.OK,
                 "\"isQuery\":false,\"name\":\"Restock\",\"request\":{\"sku\":\"tea\",\"amount\":5},\"status\":\"DONE\","
-                        + "\"effective\":true,\"answer\":{\"free\":5,\"held\":0},\"signers\":{\"configuration\":0,",
+                        + "\"effective\":true,\"answer\":{\"free\":\"5\",\"held\":\"0\"},\"signers\":{\"configuration\":0,",
                 verify(file, "--json", "--service", Inventory.class.getName()));
         assertSays(ExitCode.OK, "{\"undecoded\":\"0a037465611005\"}", verify(file));
         assertSays(
