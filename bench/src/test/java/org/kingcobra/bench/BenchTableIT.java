@@ -14,6 +14,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.launcher.Launcher;
 
@@ -33,6 +36,16 @@ class BenchTableIT {
             "ours-durable-4000",
             "ours-idle,",
             "floor");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"smart", "bftsmart"})
+    void eachEngineOrdersTransfersOfCoins(String engine) {
+        CommandRun run = CommandRun.of(
+                "bench", "--quick", "--window-millis=20", "--only=ours-transfers-1", "--engine=" + engine);
+        assertEquals(ExitCode.OK, run.status(), run::err);
+        assertTrue(run.out().contains("engine      " + engine + ";"), run::out);
+        assertTrue(run.out().contains("  ours-transfers-1 "), run::out);
+    }
 
     @Test
     @Tag("nightly") // It measures the whole table, which takes 40 s.

@@ -227,15 +227,19 @@ public final class Cloud implements AutoCloseable {
 
     private String setting() {
         String replicas = attack.isPresent() ? "4 replicas and a standby serve" : "4 replicas serve";
+        String omitted = host.group().isPresent() && attack.isEmpty()
+                ? " This engine cannot restart or replace a replica, so the scene with a tampered replica is left out."
+                : "";
         return Chapter.line(
-                "%s %d members, %d of them corrupt: %d buyers, %d sellers, %d sensors, %d arbiters.",
+                "%s %d members, %d of them corrupt: %d buyers, %d sellers, %d sensors, %d arbiters.%s",
                 host.group().isPresent() ? replicas : "One thread serves",
                 population.members().size(),
                 population.corrupt(),
                 population.buyers().size(),
                 population.sellers().size(),
                 population.sensors().size(),
-                population.arbiters().size());
+                population.arbiters().size(),
+                omitted);
     }
 
     /** A client that can read the cloud until it is closed. */

@@ -12,13 +12,13 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param sequence from 1, without gaps
  * @param envelopes encoded {@code SignedEnvelope}s
- * @param digests the envelopes' digests, as far as they are computed already
+ * @param digests the digest of each envelope
  */
 public record DecidedBatch(long sequence, List<ByteString> envelopes, List<Digest> digests) {
     public DecidedBatch {
         checkArgument(sequence >= 1, "expected a sequence of at least 1, got %s", sequence);
         checkArgument(
-                digests.isEmpty() || digests.size() == envelopes.size(),
+                digests.size() == envelopes.size(),
                 "expected a digest for each of %s envelopes, got %s",
                 envelopes.size(),
                 digests.size());
@@ -27,12 +27,12 @@ public record DecidedBatch(long sequence, List<ByteString> envelopes, List<Diges
     }
 
     public DecidedBatch(long sequence, List<ByteString> envelopes) {
-        this(sequence, envelopes, List.of());
+        this(sequence, envelopes, envelopes.stream().map(Digest::of).toList());
     }
 
     /** The digest of the envelope at a position. */
     public Digest digest(int position) {
-        return digests.isEmpty() ? Digest.of(envelopes.get(position)) : digests.get(position);
+        return digests.get(position);
     }
 
     /**

@@ -20,6 +20,20 @@ class DemoCommandIT {
         return CommandRun.of(("demo " + options).split(" ", -1));
     }
 
+    @Test
+    void theSecondEnginePlaysCoinsMarketCourtAndFusionAndNamesTheSceneThatItLacks() {
+        CommandRun run = demo("--engine bftsmart");
+        assertEquals(ExitCode.OK, run.status(), run.out() + run.err());
+        assertEquals("engine bftsmart", run.lines().get(1));
+        assertTrue(run.out().replace('\n', ' ').contains("the scene with a tampered replica is left out"), run.out());
+        assertEquals(story(demo("--local")), story(run));
+    }
+
+    /** The chapters and the score. */
+    private static String story(CommandRun run) {
+        return run.out().substring(run.out().indexOf("\n1. "), run.out().indexOf("\nPASS "));
+    }
+
     /** Three rounds are too few for any test, which is no failure. */
     @Test
     void jsonCountsOffendersAndThoseCaught() {

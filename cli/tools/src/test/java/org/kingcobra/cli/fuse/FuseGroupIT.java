@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 
@@ -18,8 +20,9 @@ class FuseGroupIT {
     @TempDir
     private Path folder;
 
-    @Test
-    void theGroupAndTheLocalFusionPrintTheSame() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"smart", "bftsmart"})
+    void theGroupAndTheLocalFusionPrintTheSame(String engine) throws IOException {
         Path file = Files.writeString(folder.resolve("readings.csv"), """
                 round,sensor,lo,hi
                 1,a,0,2
@@ -39,7 +42,9 @@ class FuseGroupIT {
                 4,d,6,7
                 5,a,0
                 """);
-        sameOnBoth("--input", file.toString(), "--tau", "1");
+        assertEquals(
+                CommandRun.of("fuse", "--input", file.toString(), "--tau", "1", "--local"),
+                CommandRun.of("fuse", "--input", file.toString(), "--tau", "1", "--engine", engine));
     }
 
     @Test
