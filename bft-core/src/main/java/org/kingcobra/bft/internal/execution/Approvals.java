@@ -24,7 +24,7 @@ import org.kingcobra.bft.state.StateSpace;
 
 /**
  * Counts the keys of the authority that have sent a command, as replicated state. Every command of the authority passes
- * here. An approval counts once, for one configuration, and for a day of agreed time.
+ * here. An approval lasts until any command takes effect, for one configuration, and for a day of agreed time.
  */
 final class Approvals {
     /** The approvals of one key that may wait for other keys. */
@@ -68,7 +68,8 @@ final class Approvals {
 
     /**
      * On a command from a key of the authority, if it names the newest configuration: count the approval. On the last
-     * approval that is needed: execute the command, and use up its approvals.
+     * approval that is needed: execute the command, and end all open approvals. Otherwise a spare approval of an earlier
+     * command would let fewer keys undo this one.
      *
      * @param effect executes the command, and changes replicated collections only. It is tried and undone for each earlier
      *     approval, so that the first key holder learns of a command that does not fit
@@ -99,7 +100,7 @@ final class Approvals {
         if (!reply.effective()) {
             return reply;
         } else if (authority.isMetBy(approvers)) {
-            approvers.forEach(key -> store(key, without(key, digest)));
+            List.copyOf(byKey.view().keySet()).forEach(byKey::remove);
             return reply;
         }
         journal.undoTo(mark);
@@ -108,6 +109,27 @@ final class Approvals {
                 digest,
                 approvers.size() + " of the " + authority.threshold() + " keys that are needed have approved this"
                         + " command for configuration " + newest.number());
+    }
+
+    /**
+     * On a registrar's edit of the list: end the approvals that concern this client. All others stay, because a registrar
+     * must not be able to block the command that dismisses it.
+     */
+    void endAbout(ByteString client) {
+        AuthorityCommandProto.Builder edit = AuthorityCommandProto.newBuilder()
+                .setConfiguration(configurations.chain().newest().number());
+        end(edit.setPermit(client).build());
+        end(edit.setRevoke(client).build());
+    }
+
+    private void end(AuthorityCommandProto command) {
+        Digest digest = Digest.of(command.toByteString());
+        for (ClientId key : List.copyOf(byKey.view().keySet())) {
+            List<Approval> rest = without(key, digest);
+            if (rest.size() < of(key).size()) {
+                store(key, rest);
+            }
+        }
     }
 
     private Reply record(Ordered ordered, Digest command, String progress) {

@@ -232,9 +232,14 @@ public final class CoreCommands {
     private Reply govern(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
         boolean isOfRegistrar =
                 (command.hasPermit() || command.hasRevoke()) && state.permitted.isRegistrar(ordered.client());
-        return isOfRegistrar
-                ? applyApproved(ordered, command, services)
-                : state.approvals.approve(ordered, command, () -> applyApproved(ordered, command, services));
+        if (!isOfRegistrar) {
+            return state.approvals.approve(ordered, command, () -> applyApproved(ordered, command, services));
+        }
+        Reply reply = applyApproved(ordered, command, services);
+        if (reply.effective()) {
+            state.approvals.endAbout(command.hasPermit() ? command.getPermit() : command.getRevoke());
+        }
+        return reply;
     }
 
     /** The effect of each command of the authority. {@link Approvals} has checked the keys and the configuration. */

@@ -82,6 +82,33 @@ class ApprovalsTest {
     }
 
     @Test
+    void aSpareApprovalLetsNoSingleKeyUndoALaterCommand() {
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(STRANGER)));
+        expect(DONE, group.order(BEN, AuthorityCommands.permit(STRANGER)));
+        expect(APPROVAL_RECORDED, group.order(CAT, AuthorityCommands.permit(STRANGER)));
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.revoke(STRANGER)));
+        expect(DONE, group.order(BEN, AuthorityCommands.revoke(STRANGER)));
+
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(STRANGER)));
+    }
+
+    @Test
+    void aRegistrarEndsOnlyTheApprovalsAboutTheClientThatItEdits() {
+        Identity registrar = ServiceHarness.identity("registrar");
+        Command appoint = AuthorityCommands.serve(ClientPolicy.listedBy(registrar.id()));
+        expect(APPROVAL_RECORDED, group.order(ANN, appoint));
+        expect(DONE, group.order(BEN, appoint));
+        expect(DONE, group.order(registrar, AuthorityCommands.permit(STRANGER)));
+        expect(APPROVAL_RECORDED, group.order(CAT, AuthorityCommands.permit(STRANGER)));
+        expect(APPROVAL_RECORDED, group.order(CAT, CLOSE));
+
+        expect(DONE, group.order(registrar, AuthorityCommands.revoke(STRANGER)));
+
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(STRANGER)));
+        expect(DONE, group.order(ANN, CLOSE));
+    }
+
+    @Test
     void aCommandAndItsApprovalsEndWithTheConfigurationThatTheyName() {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         ByteString withheld = group.envelope(BEN, CoreCommands.TAG, CLOSE.in(1));
