@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
@@ -25,15 +26,15 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
 /**
- * The download of one checkpoint's state from several donors. Each chunk is requested from one donor, and from the next
- * if that fails.
+ * The download of one checkpoint's state. Every peer is a donor, because each chunk proves itself. A chunk is requested
+ * from one donor, and from the next if that fails.
  */
 final class Download {
-    /**
-     * The download fails when every donor was late more often than this. A timely answer resets a donor's count only
-     * while f+1 donors are left.
-     */
+    /** A donor no longer serves once it was late more often than this since its last valid answer. */
     private static final int MISSES_MAX = 4;
+
+    /** Likewise for GONE. The first one may have come before the donor learned of the certificate. */
+    private static final int GONES_MAX = 1;
 
     private static final int MANIFEST = -1;
 
@@ -42,7 +43,6 @@ final class Download {
 
     private final Certificate target;
     private final List<Integer> donors;
-    private final Set<Integer> announcedBy;
     private final int oneCorrect;
     private final int fanOut;
     private final int inFlightMax;
@@ -67,39 +67,49 @@ final class Download {
 
     private int unknownIndexes;
 
-    private boolean hasProgressed;
-    private boolean isSnapshotDiscarded;
     private int turn;
     /** The number of timeouts of each donor. The donor with the fewest is asked first. */
     private final TreeMap<Integer, Integer> misses = new TreeMap<>();
+
+    /** How often each donor has replied GONE since its last valid answer. */
+    private final TreeMap<Integer, Integer> gones = new TreeMap<>();
+
+    /** The donors that have just replied GONE, each with the time at which it is asked again. */
+    private final TreeMap<Integer, Long> pausedUntilMicros = new TreeMap<>();
 
     /** The limit of open requests for each donor that was late. It keeps repeats from filling a slow link. */
     private final TreeMap<Integer, Integer> pace = new TreeMap<>();
 
     /**
-     * @param doublings the doublings of a donor's timeout
      * @param verified the verified chunks of this or another checkpoint. Chunks that states share are not requested
      *     again
      * @param effects receives the effects
      */
     Download(
             Certificate target,
-            CheckpointPoll poll,
+            Donors peers,
             TransferSettings settings,
-            int doublings,
             Verified verified,
             Consumer<TransferEffect> effects) {
         this.target = target;
-        this.donors = new ArrayList<>(poll.donors(target));
-        this.announcedBy = ImmutableSet.copyOf(donors);
-        this.oneCorrect = poll.oneCorrect();
+        this.donors = new ArrayList<>(peers.replicaIds());
+        this.oneCorrect = Math.max(1, Math.min(peers.oneCorrect(), donors.size()));
         this.fanOut = Snapshot.fanOut(settings.chunkBytes());
-        this.inFlightMax = settings.chunksInFlight();
+        // The faulty donors of a large group must not be able to hold all requests.
+        this.inFlightMax = Math.max(settings.chunksInFlight(), 2 * (oneCorrect - 1));
         this.usualMicros = settings.answerMicros();
-        this.timeoutMicros = settings.answerMicros() << doublings;
+        this.timeoutMicros = settings.answerMicros() << peers.doublings();
         this.verified = verified.byDigest();
         this.effects = effects;
     }
+
+    /**
+     * The peers to ask.
+     *
+     * @param oneCorrect f+1
+     * @param doublings the doublings of a donor's timeout
+     */
+    record Donors(List<Integer> replicaIds, int oneCorrect, int doublings) {}
 
     /** Verified chunks by their digests. */
     record Verified(TreeMap<Digest, Page> byDigest) {}
@@ -108,42 +118,22 @@ final class Download {
         return target;
     }
 
-    /** The replicas that announced the checkpoint. */
-    Set<Integer> announcedBy() {
-        return announcedBy;
-    }
-
-    /** Whether f+1 replicas announced the checkpoint. Otherwise all its donors may be faulty. */
-    boolean isAnnouncedByCorrectDonor() {
-        return announcedBy.size() >= oneCorrect;
-    }
-
-    private boolean isCorrectDonorLeft() {
-        return donors.size() >= oneCorrect;
-    }
-
-    /** If all remaining donors may be faulty, the others have a newer state. Then no donor gets extra time. */
-    private long timeoutMicros() {
-        return isAnnouncedByCorrectDonor() && !isCorrectDonorLeft() ? usualMicros : timeoutMicros;
-    }
-
-    /** Whether no donor is left, or all of them were late too often. */
+    /** Whether at most f donors still serve. They may all be faulty, while the others have a newer state. */
     boolean hasFailed() {
-        return donors.isEmpty() || fewestMisses() > MISSES_MAX;
+        return donors.stream()
+                        .filter(donor -> missesOf(donor) <= MISSES_MAX && gones.getOrDefault(donor, 0) <= GONES_MAX)
+                        .count()
+                < oneCorrect;
     }
 
-    /** Whether donors are left but no chunk has arrived in time. They may need a longer timeout. */
+    /** Whether a donor was late too often. It may need a longer timeout. */
     boolean needsLongerTimeout() {
-        return !donors.isEmpty() && !hasProgressed;
+        return donors.stream().anyMatch(donor -> missesOf(donor) > MISSES_MAX);
     }
 
-    /** Whether no donor is left and one of them had discarded the snapshot. The timeout then stays as it is. */
-    boolean isSnapshotDiscarded() {
-        return donors.isEmpty() && isSnapshotDiscarded;
-    }
-
-    private int fewestMisses() {
-        return donors.stream().mapToInt(this::missesOf).min().orElse(0);
+    /** The donors that may be asked now. */
+    private Stream<Integer> unpaused() {
+        return donors.stream().filter(donor -> !pausedUntilMicros.containsKey(donor));
     }
 
     private int missesOf(int donor) {
@@ -165,17 +155,22 @@ final class Download {
 
     long nextWakeMicros() {
         long late = inFlight.values().stream()
-                .mapToLong(since -> since + timeoutMicros())
+                .mapToLong(since -> since + timeoutMicros)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        return Math.min(late, repeat().map(Repeat::atMicros).orElse(Long.MAX_VALUE));
+        long resumed = pausedUntilMicros.values().stream().reduce(Long.MAX_VALUE, Math::min);
+        return Math.min(Math.min(late, resumed), repeat().map(Repeat::atMicros).orElse(Long.MAX_VALUE));
     }
 
     /** Requests the missing chunks, and repeats the requests that have timed out. */
     void advance(long nowMicros) {
-        cancel(asked -> asked.getValue() + timeoutMicros() <= nowMicros).forEach(this::wasLate);
-        if (manifest.isEmpty() && inFlight.isEmpty()) {
-            nextDonor().ifPresent(donor -> ask(MANIFEST, donor, nowMicros));
+        cancel(asked -> asked.getValue() + timeoutMicros <= nowMicros).forEach(this::wasLate);
+        pausedUntilMicros.values().removeIf(until -> until <= nowMicros);
+        if (hasFailed()) {
+            return;
+        }
+        if (manifest.isEmpty()) { // All are asked, so that all keep the state from now on.
+            unpaused().filter(donor -> !wasAsked(donor, MANIFEST)).forEach(donor -> ask(MANIFEST, donor, nowMicros));
         }
         requestMissingChunks(nowMicros);
         Optional<Repeat> next = repeat();
@@ -199,7 +194,7 @@ final class Download {
      * On an idle donor, if every chunk is requested: ask it for an overdue chunk. So a silent donor causes no delay.
      */
     private Optional<Repeat> repeat() {
-        Optional<Integer> idle = donors.stream()
+        Optional<Integer> idle = unpaused()
                 .filter(donor -> !inFlight.containsColumn(donor))
                 .min(Comparator.comparingInt(this::missesOf));
         if (idle.isEmpty() || !unasked.isEmpty()) {
@@ -223,7 +218,8 @@ final class Download {
     }
 
     private int share() {
-        return (inFlightMax + donors.size() - 1) / Math.max(1, donors.size());
+        int askable = Math.max(1, donors.size() - pausedUntilMicros.size());
+        return (inFlightMax + askable - 1) / askable;
     }
 
     /** Cancels the matching requests, and returns their donors. */
@@ -253,10 +249,13 @@ final class Download {
      * share, so a slow one cannot hold up the rest.
      */
     private OptionalInt nextDonor() {
-        int fewest = fewestMisses();
+        int fewest = unpaused().mapToInt(this::missesOf).min().orElse(0);
         OptionalInt late = OptionalInt.empty();
         for (int i = 0; i < donors.size(); i++) {
             int donor = donors.get((turn + i) % donors.size());
+            if (pausedUntilMicros.containsKey(donor)) {
+                continue;
+            }
             int holds = inFlight.column(donor).size();
             if (missesOf(donor) == fewest && holds < Math.min(share(), paceOf(donor))) {
                 turn += i + 1;
@@ -286,11 +285,8 @@ final class Download {
         }
         inFlight.row(index).clear();
         unasked.remove(index);
-        if (isCorrectDonorLeft()) { // Otherwise faulty donors could send a chunk now and then, and stall for hours a
-            // replica that others would
-            // serve at once.
-            misses.remove(from);
-        }
+        misses.remove(from);
+        gones.remove(from);
     }
 
     private void take(Manifest found) {
@@ -345,7 +341,6 @@ final class Download {
         Digest expected = Objects.requireNonNull(chunks[chunk]);
         if (Digest.of(answer.bytes()).equals(expected)) {
             answered(from, chunk);
-            hasProgressed = true;
             missing.remove(expected);
             verified.put(expected, Page.of(answer.bytes()));
             if (chunk >= manifest.orElseThrow().pages()) {
@@ -376,21 +371,19 @@ final class Download {
         return inFlight.contains(index, from);
     }
 
-    /** On GONE: stop asking this donor. This is not held against it. */
-    void received(int from, TransferMessage.Gone answer) {
-        if (answer.sequence() == target.sequence() && donors.contains(from)) {
-            isSnapshotDiscarded = true;
-            leaveOut(from);
+    /** On GONE: pause the donor for the usual time of an answer. It may have the state by then, and is not suspected. */
+    void received(int from, TransferMessage.Gone answer, long nowMicros) {
+        if (answer.sequence() == target.sequence() && donors.contains(from) && !pausedUntilMicros.containsKey(from)) {
+            gones.merge(from, 1, Integer::sum);
+            pausedUntilMicros.put(from, nowMicros + usualMicros);
+            cancel(asked -> asked.getKey() == from);
         }
     }
 
-    private void leaveOut(int donor) {
-        donors.remove((Integer) donor);
-        cancel(asked -> asked.getKey() == donor);
-    }
-
     private void exclude(int donor, String description) {
-        leaveOut(donor);
+        donors.remove((Integer) donor);
+        pausedUntilMicros.remove(donor);
+        cancel(asked -> asked.getKey() == donor);
         effects.accept(new TransferEffect.Suspect(donor, "sent " + description));
     }
 }

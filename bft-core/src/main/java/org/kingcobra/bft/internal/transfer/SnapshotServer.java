@@ -117,9 +117,8 @@ final class SnapshotServer {
     /** The requested state, if the peer is within its rate limit. If the state is not here: reply GONE. */
     private Optional<Snapshot> askedFor(int peer, long sequence, long nowMicros) {
         Optional<Snapshot> found = Optional.ofNullable(kept.get(sequence));
-        if (found.isPresent()) {
-            asked.put(peer, new Asked(sequence, nowMicros));
-        } else {
+        asked.put(peer, new Asked(sequence, nowMicros)); // A state that becomes stable later is kept too.
+        if (found.isEmpty()) {
             sendWithinLimit(peer, new TransferMessage.Gone(sequence), 0, nowMicros);
         }
         return found.filter(state -> rateLimit.take(peer, 0, nowMicros));

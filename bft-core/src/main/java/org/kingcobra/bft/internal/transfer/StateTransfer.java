@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.transfer;
 
-import com.google.common.collect.ImmutableSortedSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +16,7 @@ import org.kingcobra.bft.state.Page;
 
 /**
  * One replica's part in serving and fetching states: {@code step(event) -> effects}. The target is the highest
- * checkpoint in the answers of Q replicas. Chunks come from several donors, and each is verified against the digest
+ * checkpoint in the answers of Q replicas. Chunks come from all peers, and each is verified against the digest
  * that a quorum has signed (rule 14). This class is not thread-safe.
  */
 public final class StateTransfer {
@@ -37,14 +36,9 @@ public final class StateTransfer {
      * The sequence of the last fetched state. If the wanted state is unavailable, only a newer state than this helps.
      */
     private long fetchedSequence;
-    /** The only donors of a failed download. The next try ignores checkpoints that only they announce. */
-    private Set<Integer> failed = ImmutableSortedSet.of();
 
     /** The doublings of a donor's timeout. It grows, because message delays have no known bound. */
     private int doublings;
-
-    /** The same for a checkpoint whose donors may all be faulty. They cannot lengthen the wait for others. */
-    private int doublingsForFew;
 
     private boolean isPollingAgain;
     private boolean countsItself = true;
@@ -185,7 +179,7 @@ public final class StateTransfer {
         } else if (message instanceof TransferMessage.FoundFile found) {
             repair.ifPresent(files -> files.received(peer, found));
         } else if (message instanceof TransferMessage.Gone gone) {
-            download.ifPresent(running -> running.received(peer, gone));
+            download.ifPresent(running -> running.received(peer, gone, nowMicros));
         } else if (!(message instanceof TransferMessage.AskLinks || message instanceof TransferMessage.FoundLinks)) {
             // The replica itself handles the links of the configuration chain.
             throw new IllegalArgumentException("unknown message: " + message);
@@ -203,7 +197,7 @@ public final class StateTransfer {
 
     private void ask() {
         download = Optional.empty();
-        poll = Optional.of(new CheckpointPoll(size()));
+        poll = Optional.of(new CheckpointPoll());
         askSilentPeers();
     }
 
@@ -232,11 +226,10 @@ public final class StateTransfer {
         if (!isEnough(answers)) {
             return;
         }
-        Optional<Certificate> target = answers.highest(failed).filter(known -> known.sequence() >= wantedSequence);
+        Optional<Certificate> target = answers.highest().filter(known -> known.sequence() >= wantedSequence);
         if (target.isPresent()) {
             startDownload(target.get(), answers);
-        } else if (wantedSequence == 0
-                && answers.highest(ImmutableSortedSet.of()).isEmpty()) {
+        } else if (wantedSequence == 0 && answers.highest().isEmpty()) {
             finish();
             effects.add(new TransferEffect.NothingNewer());
         }
@@ -246,13 +239,12 @@ public final class StateTransfer {
         poll = Optional.empty();
         isPollingAgain = false;
         askAgainMicros = Long.MAX_VALUE;
-        boolean isAnnouncedByCorrectDonor = answers.donors(target).size() >= answers.oneCorrect();
-        if (!isAnnouncedByCorrectDonor) {
+        if (answers.announcers(target) < size().oneCorrect()) {
             emit(new TransferEffect.Show(target));
         }
         server.addChunksTo(verified.byDigest());
-        int timeout = isAnnouncedByCorrectDonor ? doublings : doublingsForFew;
-        download = Optional.of(new Download(target, answers, settings, timeout, verified, this::emit));
+        Download.Donors donors = new Download.Donors(peers, size().oneCorrect(), doublings);
+        download = Optional.of(new Download(target, donors, settings, verified, this::emit));
     }
 
     private boolean isEnough(CheckpointPoll answers) {
@@ -264,11 +256,10 @@ public final class StateTransfer {
      * state is better than none.
      */
     private void pollAgain(CheckpointPoll answers) {
-        Optional<Certificate> older = answers.highest(failed).filter(known -> known.sequence() > fetchedSequence);
+        Optional<Certificate> older = answers.highest().filter(known -> known.sequence() > fetchedSequence);
         if (isEnough(answers) && isPollingAgain && older.isPresent()) {
             startDownload(older.get(), answers);
         } else if (isEnough(answers)) {
-            failed = isPollingAgain ? ImmutableSortedSet.of() : failed;
             isPollingAgain = true;
             ask();
         } else {
@@ -283,30 +274,9 @@ public final class StateTransfer {
             onFetched(running.target().sequence());
             effects.add(result.get());
         } else if (running.hasFailed()) {
-            if (running.isAnnouncedByCorrectDonor()) {
-                doublings = doublingsAfter(running, doublings);
-            } else {
-                failed = failedWith(running.announcedBy());
-                doublingsForFew = doublingsAfter(running, doublingsForFew);
-            }
+            doublings = Math.min(doublings + (running.needsLongerTimeout() ? 1 : 0), DOUBLINGS_MAX);
             ask();
         }
-    }
-
-    /** Remembers up to f donors together. Otherwise two faulty ones could startDownload turns. */
-    private Set<Integer> failedWith(Set<Integer> donors) {
-        Set<Integer> all = ImmutableSortedSet.<Integer>naturalOrder()
-                .addAll(failed)
-                .addAll(donors)
-                .build();
-        return all.size() < size().oneCorrect() ? all : donors;
-    }
-
-    private static int doublingsAfter(Download failed, int doublings) {
-        if (failed.needsLongerTimeout()) {
-            return Math.min(doublings + 1, DOUBLINGS_MAX);
-        }
-        return failed.isSnapshotDiscarded() ? doublings : 0;
     }
 
     private void onFetched(long sequence) {
@@ -322,12 +292,10 @@ public final class StateTransfer {
         poll = Optional.empty();
         download = Optional.empty();
         verified.byDigest().clear();
-        failed = ImmutableSortedSet.of();
         isPollingAgain = false;
         askAgainMicros = Long.MAX_VALUE;
         wantedSequence = 0;
         doublings = 0;
-        doublingsForFew = 0;
         countsItself = true;
     }
 

@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.transfer.TransferMessage.AskCheckpoint;
 import org.kingcobra.bft.internal.transfer.TransferMessage.AskManifest;
+import org.kingcobra.bft.internal.transfer.TransferMessage.Gone;
 import org.kingcobra.bft.internal.transfer.TransferMessage.NewestCheckpoint;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -42,39 +43,36 @@ class CoalitionTest {
         return transfer.received(from, new NewestCheckpoint(Optional.of(checkpoint(sequence))), nowMicros);
     }
 
-    private void isAskedFor(int donor, long sequence, List<TransferEffect> effects) {
-        TransferEffect question = new TransferEffect.Send(donor, new AskManifest(sequence));
-        assertTrue(effects.contains(question), effects::toString);
-    }
-
-    private void givesNothing(int periodsInVain) {
-        TransferEffect poll = new TransferEffect.Send(1, new AskCheckpoint());
-        int periods = 0;
-        List<TransferEffect> effects = List.of();
-        while (!effects.contains(poll)) {
-            nowMicros += Snapshots.SETTINGS.answerMicros();
-            effects = transfer.tick(nowMicros);
-            periods++;
-        }
-        assertEquals(periodsInVain, periods);
+    private List<TransferEffect> gone(int from, long sequence) {
+        return transfer.received(from, new Gone(sequence), nowMicros);
     }
 
     @Test
-    void faultyDonorsThatTakeTurnsWithholdingAStateDelayOnlyOnceEach() {
+    void theCertificateThatOnlyFaultyDonorsAnnounceGoesToAllAndAllAreAsked() {
         transfer.need(checkpoint(8), nowMicros);
         announces(0, 24);
+        announces(5, 24);
         announces(1, 8);
-        announces(2, 8);
-        isAskedFor(0, 24, announces(3, 8));
-        givesNothing(5);
-        announces(5, 32);
-        announces(1, 8);
-        announces(2, 8);
-        isAskedFor(5, 32, announces(3, 8));
-        givesNothing(10);
-        announces(0, 40);
-        announces(5, 48);
-        announces(1, 8);
-        isAskedFor(1, 8, announces(2, 8));
+        List<TransferEffect> effects = announces(2, 8);
+
+        assertEquals(new TransferEffect.Show(checkpoint(24)), effects.get(0));
+        assertEquals(
+                IntStream.range(0, 6)
+                        .mapToObj(donor -> new TransferEffect.Send(donor, new AskManifest(24)))
+                        .toList(),
+                effects.subList(1, effects.size()));
+    }
+
+    @Test
+    void theFaultyDonorsAloneKeepNoDownloadRunning() {
+        transfer.need(checkpoint(8), nowMicros);
+        IntStream.range(0, 4).forEach(donor -> announces(donor, 8));
+        IntStream.rangeClosed(1, 4).forEach(donor -> gone(donor, 8));
+        nowMicros += Snapshots.SETTINGS.answerMicros();
+        transfer.tick(nowMicros);
+        IntStream.rangeClosed(1, 3).forEach(donor -> gone(donor, 8));
+        assertTrue(transfer.isDownloading(), "one of three donors is correct");
+
+        assertTrue(gone(4, 8).contains(new TransferEffect.Send(1, new AskCheckpoint())));
     }
 }

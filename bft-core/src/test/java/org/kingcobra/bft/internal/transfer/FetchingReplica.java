@@ -1,8 +1,6 @@
 package org.kingcobra.bft.internal.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -68,8 +66,15 @@ abstract class FetchingReplica {
         return ask(of, new AskChunk(snapshot.sequence(), index));
     }
 
-    static TransferEffect show(Snapshot snapshot) {
-        return new TransferEffect.Show(snapshot.checkpoint());
+    static List<TransferEffect> askAllFor(Snapshot snapshot) {
+        TransferMessage question = new AskManifest(snapshot.sequence());
+        return List.of(ask(0, question), ask(1, question), ask(2, question));
+    }
+
+    static List<TransferEffect> showAndAskAllFor(Snapshot snapshot) {
+        List<TransferEffect> effects = new ArrayList<>(List.of(new TransferEffect.Show(snapshot.checkpoint())));
+        effects.addAll(askAllFor(snapshot));
+        return effects;
     }
 
     static TransferEffect.Install install(Snapshot snapshot) {
@@ -86,22 +91,11 @@ abstract class FetchingReplica {
         return suspects;
     }
 
-    /** All three peers announce the snapshot, so that replica 0 is asked for the manifest. */
+    /** All three peers announce the snapshot, so that all are asked for the manifest. */
     void allAnnounce(Snapshot snapshot) {
         transfer.start(nowMicros);
         announces(0, snapshot);
         announces(1, snapshot);
-        assertEquals(List.of(ask(0, new AskManifest(snapshot.sequence()))), announces(2, snapshot));
-    }
-
-    /** After five timeouts the replica polls again, however many chunks the donor has sent meanwhile. */
-    void isLeftWhenLateFiveTimes(int donor, Snapshot snapshot) {
-        List<TransferEffect> effects = new ArrayList<>();
-        for (int late = 0; late < 5; late++) {
-            assertFalse(effects.contains(ask(1, new AskCheckpoint())), "after " + late);
-            sendsChunk(donor, snapshot, late / 2);
-            effects = later();
-        }
-        assertTrue(effects.contains(ask(1, new AskCheckpoint())), effects::toString);
+        assertEquals(askAllFor(snapshot), announces(2, snapshot));
     }
 }

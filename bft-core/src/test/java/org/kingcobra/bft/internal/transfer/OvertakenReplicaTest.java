@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.transfer.TransferMessage.AskManifest;
 import org.kingcobra.bft.internal.transfer.TransferMessage.Gone;
 
 /**
@@ -15,24 +14,14 @@ import org.kingcobra.bft.internal.transfer.TransferMessage.Gone;
  */
 class OvertakenReplicaTest extends FetchingReplica {
     @Test
-    void aDonorThatRepliesGoneIsNotAwaited() {
+    void aDonorThatRepliesGoneIsPausedAndNotAwaited() {
         allAnnounce(NEW);
         sendsManifest(0, NEW);
         assertEquals(List.of(), receive(1, new Gone(8)), "another checkpoint");
-        assertEquals(List.of(chunk(0, NEW, 0)), receive(1, new Gone(16)));
+        assertEquals(List.of(chunk(2, NEW, 1)), receive(1, new Gone(16)));
         assertEquals(List.of(), receive(1, new Gone(16)), "once");
-        assertEquals(List.of(chunk(0, NEW, 1)), receive(2, new Gone(16)));
-        assertEquals(askEach(0, 1, 2), receive(0, new Gone(16)), "the next state without waiting");
-    }
-
-    @Test
-    void aSoleDonorThatRepliesGoneIsNotAskedTwiceInARow() {
-        transfer.need(OLD.checkpoint(), nowMicros);
-        announces(0, NEW);
-        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), announces(1, OLD));
-        assertEquals(askEach(0, 1, 2), receive(0, new Gone(16)));
-        announces(0, NEW);
-        assertEquals(List.of(show(OLD), ask(1, new AskManifest(8))), announces(1, OLD));
+        assertEquals(List.of(chunk(0, NEW, 2)), sendsChunk(0, NEW, 0));
+        assertEquals(chunk(1, NEW, 1), later().get(0));
     }
 
     @Test
@@ -42,9 +31,11 @@ class OvertakenReplicaTest extends FetchingReplica {
         namedByAll(OLD);
         periodsInVain();
         namedByAll(OLD);
-        for (int donor = 0; donor < 3; donor++) {
-            receive(donor, new Gone(8));
-        }
+        receive(0, new Gone(8));
+        receive(1, new Gone(8));
+        later();
+        receive(0, new Gone(8));
+        assertEquals(askEach(0, 1, 2), receive(1, new Gone(8)));
         namedByAll(NEW);
         int now = periodsInVain();
         assertTrue(now > atFirst, now + " periods after " + atFirst);
@@ -58,28 +49,27 @@ class OvertakenReplicaTest extends FetchingReplica {
         namedByAll(OLD);
         periodsInVain();
         namedByAll(OLD);
+        assertEquals(List.of(chunk(0, OLD, 0), chunk(1, OLD, 1)), sendsManifest(1, OLD));
+        sendsChunk(0, OLD, 0);
+        sendsChunk(2, OLD, 2);
+        assertEquals(List.of(), sendsChunk(0, OLD, 3), "1 says nothing");
         assertEquals(nowMicros + TIMEOUT_MICROS, transfer.nextWakeMicros());
-        assertEquals(List.of(ask(1, new AskManifest(8))), later());
-        assertEquals(List.of(chunk(1, OLD, 0), chunk(2, OLD, 1)), sendsManifest(1, OLD));
-        sendsChunk(1, OLD, 0);
-        sendsChunk(0, OLD, 2);
-        assertEquals(List.of(), sendsChunk(1, OLD, 3), "2 says nothing");
         assertEquals(List.of(chunk(0, OLD, 1)), later());
         assertEquals(List.of(install(OLD)), sendsChunk(0, OLD, 1));
     }
 
-    /**
-     * Otherwise the donor could send a chunk now and then, and stall for hours a replica that others would serve at
-     * once.
-     */
+    /** Otherwise that donor could send a chunk now and then, and stall a replica that others would serve a newer state. */
     @Test
-    void theLastDonorsTimeoutsAreNotForgiven() {
-        transfer.need(NEW.checkpoint(), nowMicros);
-        announces(0, NEW);
-        announces(1, NEW);
+    void theReplicaPollsAgainIfOnlyOneDonorKeepsTheState() {
+        allAnnounce(NEW);
         sendsManifest(0, NEW);
         receive(1, new Gone(16));
-        isLeftWhenLateFiveTimes(0, NEW);
+        receive(2, new Gone(16));
+        sendsChunk(0, NEW, 0);
+        later();
+        sendsChunk(0, NEW, 1);
+        receive(1, new Gone(16));
+        assertEquals(askEach(0, 1, 2), receive(2, new Gone(16)));
     }
 
     private void namedByAll(Snapshot snapshot) {
@@ -125,8 +115,8 @@ class OvertakenReplicaTest extends FetchingReplica {
         assertTrue(transfer.isUnderWay());
         announces(0, NEW);
         announces(1, NEW);
-        assertEquals(List.of(ask(0, new AskManifest(16))), announces(2, NEW));
-        assertEquals(List.of(chunk(1, NEW, 1), chunk(2, NEW, 3)), sendsManifest(0, NEW), "two chunks are the same");
+        assertEquals(askAllFor(NEW), announces(2, NEW));
+        assertEquals(List.of(chunk(0, NEW, 1), chunk(1, NEW, 3)), sendsManifest(0, NEW), "two chunks are the same");
         sendsChunk(1, NEW, 1);
         assertEquals(List.of(install(NEW)), sendsChunk(2, NEW, 3));
     }

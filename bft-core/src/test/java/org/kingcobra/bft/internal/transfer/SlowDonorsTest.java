@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,7 @@ class SlowDonorsTest {
     private long letters;
     private long polls;
     private IntPredicate isMute = replicaId -> false;
+    private Runnable onShow = () -> {};
     private IntToLongFunction extraMicros = replicaId -> 0;
 
     private static Snapshot ofPieces(int count) {
@@ -79,6 +81,8 @@ class SlowDonorsTest {
                     long arrival = nowMicros + delayMicros + extra;
                     onTheirWay.add(new Letter(arrival, letters, replicaId, send.to(), send.message()));
                 }
+            } else if (effect instanceof TransferEffect.Show) {
+                onShow.run();
             } else if (effect instanceof TransferEffect.Install install) {
                 installed = Optional.of(install);
             }
@@ -105,6 +109,22 @@ class SlowDonorsTest {
         assertEquals(
                 Optional.of(LARGER.state()),
                 installed.map(install -> install.state().state()));
+    }
+
+    @Test
+    void aSlowDonorThatAloneAnnouncesTheStateAtMostDoublesTheTime() {
+        long[] tookMicros = new long[2];
+        for (int withholds = 0; withholds < 2; withholds++) {
+            SlowDonorsTest run = new SlowDonorsTest();
+            run.givenBy();
+            run.onShow = () -> run.replicas.subList(0, TAKER).forEach(replica -> replica.keep(LARGER));
+            run.replicas.subList(0, withholds == 1 ? 1 : TAKER).forEach(replica -> replica.keep(LARGER));
+            run.extraMicros = replicaId -> replicaId == 0 ? SETTINGS.answerMicros() - 3 * delayMicros : 0;
+            run.runUntil(1_000 * SETTINGS.answerMicros());
+            assertTrue(run.installed.isPresent());
+            tookMicros[withholds] = run.nowMicros;
+        }
+        assertTrue(tookMicros[1] <= 2 * tookMicros[0], () -> Arrays.toString(tookMicros));
     }
 
     /** The donor's link carries one answer at a time, and is fast at first. */

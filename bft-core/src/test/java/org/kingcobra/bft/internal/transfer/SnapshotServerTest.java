@@ -76,6 +76,14 @@ class SnapshotServerTest {
         assertEquals(TransferSettings.SNAPSHOTS_KEPT, transfer.snapshots());
     }
 
+    /** The request may overtake the certificate that makes the state stable here. */
+    @Test
+    void aStateIsKeptIfAPeerAskedForItTooEarly() {
+        assertEquals(List.of(answer(2, new Gone(8))), receive(2, new AskManifest(8)));
+        List.of(OLD, NEW, Snapshots.of(24, "newest")).forEach(transfer::keep);
+        assertEquals(List.of(answer(2, new FoundManifest(8, OLD.manifest()))), receive(2, new AskManifest(8)));
+    }
+
     @Test
     void eachPeerPinsAtMostOneState() {
         for (int later = 1; later < 40; later++) {

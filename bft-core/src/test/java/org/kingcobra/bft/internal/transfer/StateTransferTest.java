@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
-import org.kingcobra.bft.internal.transfer.TransferMessage.AskCheckpoint;
-import org.kingcobra.bft.internal.transfer.TransferMessage.AskManifest;
 import org.kingcobra.bft.internal.transfer.TransferMessage.FoundChunk;
 import org.kingcobra.bft.internal.transfer.TransferMessage.FoundManifest;
 import org.kingcobra.bft.internal.transfer.TransferMessage.NewestCheckpoint;
@@ -32,14 +30,14 @@ class StateTransferTest extends FetchingReplica {
         assertEquals(List.of(), announces(0, NEW));
         assertEquals(List.of(), announces(1, OLD));
         assertEquals(List.of(), announces(1, OLD), "one answer of each counts");
-        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), announcesNone(2));
+        assertEquals(showAndAskAllFor(NEW), announcesNone(2));
     }
 
     @Test
     void aLaggingReplicaCountsItselfInThePoll() {
         assertEquals(askEach(0, 1, 2), transfer.need(OLD.checkpoint(), nowMicros));
         announces(0, OLD);
-        assertEquals(List.of(show(OLD), ask(0, new AskManifest(8))), announcesNone(1));
+        assertEquals(showAndAskAllFor(OLD), announcesNone(1));
     }
 
     @Test
@@ -47,7 +45,7 @@ class StateTransferTest extends FetchingReplica {
         transfer.start(nowMicros);
         announces(0, NEW);
         assertEquals(List.of(), announces(1, NEW), "the third is gone");
-        assertEquals(List.of(ask(0, new AskManifest(16))), transfer.need(NEW.checkpoint(), nowMicros));
+        assertEquals(askAllFor(NEW), transfer.need(NEW.checkpoint(), nowMicros));
     }
 
     @Test
@@ -79,7 +77,7 @@ class StateTransferTest extends FetchingReplica {
         for (Certificate forged : List.of(Snapshots.certificate(0, 16, state, 2), writes, renamed)) {
             assertEquals(List.of(), receive(2, new NewestCheckpoint(Optional.of(forged))));
         }
-        assertEquals(List.of(show(NEW), ask(2, new AskManifest(16))), announces(2, NEW));
+        assertEquals(showAndAskAllFor(NEW), announces(2, NEW));
     }
 
     @Test
@@ -87,7 +85,7 @@ class StateTransferTest extends FetchingReplica {
         Snapshot later = Snapshots.of(5, 24, "state");
         transfer.need(OLD.checkpoint(), nowMicros);
         announces(0, OLD);
-        assertEquals(List.of(show(later), ask(1, new AskManifest(24))), announces(1, later));
+        assertEquals(showAndAskAllFor(later), announces(1, later));
     }
 
     @Test
@@ -106,7 +104,7 @@ class StateTransferTest extends FetchingReplica {
         assertEquals(List.of(), announces(1, OLD));
         assertEquals(askEach(0, 1, 2), later());
         announces(0, OLD);
-        assertEquals(List.of(show(NEW), ask(1, new AskManifest(16))), announces(1, NEW));
+        assertEquals(showAndAskAllFor(NEW), announces(1, NEW));
     }
 
     @Test
@@ -117,7 +115,7 @@ class StateTransferTest extends FetchingReplica {
         later();
         announces(0, OLD);
         announces(1, OLD);
-        assertEquals(List.of(ask(0, new AskManifest(8))), later());
+        assertEquals(askAllFor(OLD), later());
         sendsManifest(0, OLD);
         List<TransferEffect> effects = new ArrayList<>();
         for (int index = 0; index < OLD.manifest().pages(); index++) {
@@ -133,36 +131,15 @@ class StateTransferTest extends FetchingReplica {
         assertEquals(askEach(0, 1, 2), later(), "and the older one is not taken twice");
     }
 
-    @Test
-    void aSoleDonorThatSendsNothingIsNotAskedTwiceInARow() {
-        transfer.need(OLD.checkpoint(), nowMicros);
-        announces(0, NEW);
-        List<TransferEffect> effects = announces(1, OLD);
-        while (!effects.contains(ask(1, new AskCheckpoint()))) {
-            effects = later();
-        }
-        announces(0, NEW);
-        assertEquals(List.of(show(OLD), ask(1, new AskManifest(8))), announces(1, OLD));
-    }
-
     /** Otherwise faulty donors that alone hold its certificate could announce it in turn, and never send the state. */
     @Test
     void aCertificateFromOnePeerIsBroadcastSoThatOthersCanServeItsState() {
         transfer.need(NEW.checkpoint(), nowMicros);
         announces(0, NEW);
-        assertEquals(List.of(show(NEW), ask(0, new AskManifest(16))), announces(1, OLD));
-        receive(0, new TransferMessage.Gone(16));
-        announces(1, NEW);
-        assertEquals(List.of(ask(1, new AskManifest(16))), announces(2, NEW), "both can: there is nothing to show");
-    }
-
-    @Test
-    void aSoleDonorThatTricklesChunksIsLeftJustAsSoon() {
-        transfer.need(OLD.checkpoint(), nowMicros);
-        announces(0, NEW);
-        announces(1, OLD);
-        sendsManifest(0, NEW);
-        isLeftWhenLateFiveTimes(0, NEW);
+        assertEquals(showAndAskAllFor(NEW), announces(1, OLD));
+        receive(1, new TransferMessage.Gone(16));
+        assertEquals(askAllFor(NEW), later(), "it has the certificate by now");
+        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), sendsManifest(1, NEW));
     }
 
     @Test
@@ -175,21 +152,22 @@ class StateTransferTest extends FetchingReplica {
     @Test
     void chunksAreAskedOfSeveralDonorsAFewAtATime() {
         allAnnounce(NEW);
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), sendsManifest(0, NEW));
-        assertEquals(List.of(chunk(0, NEW, 2)), sendsChunk(1, NEW, 0));
-        assertEquals(List.of(chunk(1, NEW, 3)), sendsChunk(2, NEW, 1));
-        assertEquals(List.of(), sendsChunk(0, NEW, 2));
-        assertEquals(List.of(install(NEW)), sendsChunk(1, NEW, 3));
+        assertEquals(List.of(chunk(0, NEW, 0), chunk(1, NEW, 1)), sendsManifest(0, NEW));
+        assertEquals(List.of(chunk(2, NEW, 2)), sendsChunk(0, NEW, 0));
+        assertEquals(List.of(chunk(0, NEW, 3)), sendsChunk(1, NEW, 1));
+        assertEquals(List.of(), sendsChunk(2, NEW, 2));
+        assertEquals(List.of(install(NEW)), sendsChunk(0, NEW, 3));
         assertFalse(transfer.isUnderWay());
     }
 
     @Test
-    void onlyPeersThatAnnouncedTheCheckpointAreAskedForIt() {
+    void peersThatDidNotAnnounceTheCheckpointAreAskedForItToo() {
         transfer.start(nowMicros);
         announces(0, OLD);
         announces(1, NEW);
         announcesNone(2);
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(1, NEW, 1)), sendsManifest(1, NEW));
+        assertEquals(List.of(chunk(0, NEW, 0), chunk(1, NEW, 1)), sendsManifest(1, NEW));
+        assertEquals(List.of(chunk(2, NEW, 2)), sendsChunk(0, NEW, 0));
     }
 
     @Test
@@ -199,45 +177,43 @@ class StateTransferTest extends FetchingReplica {
                 NEW.manifest().summary(), OLD.manifest().pages(), OLD.manifest().digests());
         List<TransferEffect> effects = receive(0, new FoundManifest(16, forged));
         assertEquals(Set.of(0), suspects(effects));
-        assertTrue(effects.contains(ask(2, new AskManifest(16))), effects::toString);
         assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), sendsManifest(2, NEW));
     }
 
     @Test
     void theDonorOfAFalseChunkLosesAllItsRequests() {
-        transfer.start(nowMicros);
-        announces(0, NEW);
-        announces(1, NEW);
-        announcesNone(2);
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(0, NEW, 1)), sendsManifest(0, NEW));
-        assertEquals(List.of(chunk(0, NEW, 2)), sendsChunk(0, NEW, 1), "the other has its share");
-        List<TransferEffect> effects = receive(1, new FoundChunk(16, 0, ByteString.copyFromUtf8("liar")));
+        allAnnounce(NEW);
+        assertEquals(List.of(chunk(0, NEW, 0), chunk(1, NEW, 1)), sendsManifest(0, NEW));
+        List<TransferEffect> effects = receive(1, new FoundChunk(16, 1, ByteString.copyFromUtf8("fake")));
         assertEquals(Set.of(1), suspects(effects));
-        assertTrue(effects.contains(chunk(0, NEW, 0)), effects::toString);
-        assertEquals(List.of(), sendsChunk(1, NEW, 2), "nothing of it is taken any more");
+        assertTrue(effects.contains(chunk(2, NEW, 1)), effects::toString);
+        assertEquals(List.of(), sendsChunk(1, NEW, 1), "nothing of it is taken any more");
         sendsChunk(0, NEW, 0);
+        sendsChunk(2, NEW, 1);
         sendsChunk(0, NEW, 2);
-        assertEquals(List.of(install(NEW)), sendsChunk(0, NEW, 3));
+        assertEquals(List.of(install(NEW)), sendsChunk(2, NEW, 3));
     }
 
     @Test
     void aSilentDonorIsOvertakenByTheNext() {
         allAnnounce(NEW);
+        assertEquals(List.of(chunk(0, NEW, 0), chunk(1, NEW, 1)), sendsManifest(1, NEW));
         assertEquals(nowMicros + TIMEOUT_MICROS, transfer.nextWakeMicros());
-        assertEquals(List.of(ask(1, new AskManifest(16))), later());
-        assertEquals(List.of(chunk(2, NEW, 0), chunk(1, NEW, 1)), sendsManifest(1, NEW));
-        assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), later());
+        assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), later(), "a donor that was late is asked for one");
     }
 
     @Test
     void aLateAnswerIsStillAccepted() {
         allAnnounce(NEW);
-        later();
-        assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), sendsManifest(0, NEW));
+        assertEquals(askAllFor(NEW), later());
+        assertEquals(chunk(0, NEW, 0), sendsManifest(0, NEW).get(0));
         assertEquals(List.of(), sendsManifest(1, NEW), "once");
-        assertEquals(List.of(chunk(1, NEW, 0), chunk(2, NEW, 1)), later(), "a donor that was late is asked for one");
-        assertEquals(List.of(chunk(1, NEW, 2)), sendsChunk(2, NEW, 0));
-        assertEquals(List.of(), sendsChunk(1, NEW, 0), "once");
+        later();
+        for (int index = 0; index < 3; index++) {
+            sendsChunk(0, NEW, index);
+            assertEquals(List.of(), sendsChunk(1, NEW, index), "once");
+        }
+        assertEquals(List.of(install(NEW)), sendsChunk(0, NEW, 3));
     }
 
     /**
@@ -247,34 +223,32 @@ class StateTransferTest extends FetchingReplica {
     @Test
     void aLateDonorsRequestLimitIsHalvedAndGrowsByOneForEachTimelyAnswer() {
         StateTransfer eager = new StateTransfer(
-                Snapshots.MEMBERSHIP, 3, new TransferSettings(Snapshots.CHUNK_BYTES, TIMEOUT_MICROS, 8));
+                Snapshots.MEMBERSHIP, 3, new TransferSettings(Snapshots.CHUNK_BYTES, TIMEOUT_MICROS, 12));
         Snapshot state = Snapshots.of(16, "a state of more pieces than can be asked for at one time");
         eager.start(0);
         eager.received(1, new NewestCheckpoint(Optional.empty()), 0);
         eager.received(2, new NewestCheckpoint(Optional.empty()), 0);
         eager.received(0, new NewestCheckpoint(Optional.of(state.checkpoint())), 0);
         assertEquals(
-                8, eager.received(0, new FoundManifest(16, state.manifest()), 0).size());
-        assertEquals(4, eager.tick(TIMEOUT_MICROS).size());
+                12,
+                eager.received(0, new FoundManifest(16, state.manifest()), 0).size());
+        assertEquals(6, eager.tick(TIMEOUT_MICROS).size());
         FoundChunk inTime = new FoundChunk(16, 0, state.chunk(0).orElseThrow());
-        assertEquals(2, eager.received(0, inTime, TIMEOUT_MICROS).size());
+        assertEquals(
+                2,
+                eager.received(0, inTime, TIMEOUT_MICROS).stream()
+                        .filter(effect -> ((TransferEffect.Send) effect).to() == 0)
+                        .count());
     }
 
     @Test
     void theReplicaPollsAgainIfAllDonorsAreFaultyOrSilent() {
-        transfer.start(nowMicros);
-        announces(0, NEW);
-        announcesNone(1);
-        announcesNone(2);
-        List<TransferEffect> effects = receive(0, new FoundManifest(16, OLD.manifest()));
-        assertTrue(effects.containsAll(askEach(0, 1, 2)), effects::toString);
-        announcesNone(0);
-        announces(1, NEW);
-        assertEquals(List.of(show(NEW), ask(1, new AskManifest(16))), announcesNone(2));
+        allAnnounce(NEW);
+        assertEquals(Set.of(0), suspects(receive(0, new FoundManifest(16, OLD.manifest()))));
         for (int miss = 0; miss < 4; miss++) {
-            assertEquals(List.of(ask(1, new AskManifest(16))), later());
+            assertEquals(askAllFor(NEW).subList(1, 3), later());
         }
-        assertTrue(later().containsAll(askEach(0, 1, 2)));
+        assertEquals(askEach(0, 1, 2), later());
     }
 
     @Test
@@ -286,16 +260,15 @@ class StateTransferTest extends FetchingReplica {
         announces(0, NEW);
         announcesNone(1);
         announces(2, NEW);
-        assertEquals(List.of(), sendsManifest(1, NEW), "of no donor");
+        assertEquals(List.of(), sendsManifest(4, NEW), "of no peer");
         assertEquals(List.of(), sendsManifest(0, OLD), "for another checkpoint");
-        assertEquals(List.of(), receive(2, new FoundManifest(16, OLD.manifest())), "another was asked");
         assertEquals(List.of(), sendsChunk(0, NEW, 0), "for the manifest");
         assertEquals(List.of(), receive(0, new FoundChunk(16, -1, ByteString.EMPTY)));
-        assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), sendsManifest(0, NEW));
+        assertEquals(List.of(chunk(0, NEW, 0), chunk(1, NEW, 1)), sendsManifest(0, NEW));
         assertEquals(List.of(), sendsManifest(0, NEW), "once");
-        assertEquals(List.of(), sendsChunk(1, NEW, 0), "of no donor");
+        assertEquals(List.of(), sendsChunk(4, NEW, 0), "of no peer");
         assertEquals(List.of(), sendsChunk(2, OLD, 0), "of another checkpoint");
-        assertEquals(List.of(), receive(0, new FoundChunk(16, 0, ByteString.EMPTY)), "another was asked");
+        assertEquals(List.of(), receive(1, new FoundChunk(16, 0, ByteString.EMPTY)), "another was asked");
         assertEquals(List.of(), receive(2, new FoundChunk(16, -1, ByteString.EMPTY)));
         assertEquals(List.of(), receive(2, new FoundChunk(16, Integer.MAX_VALUE, ByteString.EMPTY)));
         assertEquals(List.of(chunk(2, NEW, 2)), sendsChunk(2, NEW, 0));
@@ -313,7 +286,7 @@ class StateTransferTest extends FetchingReplica {
     void equalChunksAreFetchedOnce() {
         Snapshot equal = Snapshots.of(16, "zerozerozero");
         allAnnounce(equal);
-        assertEquals(List.of(chunk(1, equal, 0)), sendsManifest(0, equal));
+        assertEquals(List.of(chunk(0, equal, 0)), sendsManifest(0, equal));
         assertEquals(List.of(install(equal)), sendsChunk(1, equal, 0));
     }
 
