@@ -85,7 +85,11 @@ public interface Context {
         return step.apply(this);
     }
 
-    /** Pushes to the subscribers of a topic once the command has taken effect. */
+    /**
+     * Pushes to the subscribers of a topic once the command has taken effect.
+     *
+     * @throws RefusedException if the topic exceeds 256 bytes of UTF-8
+     */
     void publish(String topic, ByteString payload);
 
     /** An event of one service. Services mounted above it may react within the same command. */

@@ -72,6 +72,9 @@ public final class Limits {
     /** The most bytes that one command may publish to subscribers. */
     public static final int PUBLICATION_BYTES_PER_COMMAND_MAX = 4 << 20;
 
+    /** The longest topic in UTF-8: the name of an event, a slash and its subject. */
+    public static final int TOPIC_BYTES_MAX = 256;
+
     /** The largest query that is read without ordering. A client orders larger ones. */
     public static final int UNORDERED_QUERY_BYTES_MAX = 4 << 10;
 

@@ -121,7 +121,11 @@ public final class Invocation {
         publish("", event);
     }
 
-    /** As {@link #publish(Object)}, for the clients that subscribe to one subject, such as an account. */
+    /**
+     * As {@link #publish(Object)}, for the clients that subscribe to one subject, such as an account.
+     *
+     * @throws RefusedException if the event's name, a slash and the subject exceed 256 bytes of UTF-8
+     */
     public void publish(String subject, Object event) {
         RecordCodec<Object> codec = RecordCodec.ofValue(event);
         int version = service.state().version();
@@ -129,8 +133,8 @@ public final class Invocation {
             Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
             String topic = NamedRequest.topic(type, subject);
             ByteString body = service.state().encode(codec, event);
-            service.retain(command, topic, body);
             context.publish(topic, body);
+            service.retain(command, topic, body);
             context.broadcast(codec.copy(event, version));
         }
     }

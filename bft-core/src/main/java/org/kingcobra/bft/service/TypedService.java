@@ -51,9 +51,6 @@ final class TypedService implements Dispatcher {
     private static final int DENSE_REQUEST_BYTES = 1 << 17;
 
     private static final int REQUEST_STEPS = 64;
-    /** A request that does not decode has made several exceptions with their stack traces. */
-    private static final int MALFORMED_STEPS = 512;
-
     private static final int STEPS_PER_DENSE_BYTE = 2;
     /** One clock reading begins no further timer after this much work, and likewise no further lapse. */
     private static final long DUE_STEPS_MAX = 1 << 21;
@@ -294,12 +291,7 @@ final class TypedService implements Dispatcher {
         work().spend(REQUEST_STEPS
                 + (long) STEPS_PER_DENSE_BYTE * Math.min(size, DENSE_REQUEST_BYTES)
                 + size / ServiceState.BYTES_PER_STEP);
-        try {
-            return handler.declaration().type().decodeRequest(request.body(), state.version());
-        } catch (MalformedStateException e) {
-            work().spend(MALFORMED_STEPS);
-            throw e;
-        }
+        return handler.declaration().type().decodeRequest(request.body(), state.version());
     }
 
     @Override

@@ -35,7 +35,7 @@ final class BatchExecution {
     private final List<Execution.Answer> answers = new ArrayList<>();
     private final List<Execution.Answer> events = new ArrayList<>();
     private final List<EnvelopeWork> workDone = new ArrayList<>();
-    private final WorkShares shares = new WorkShares();
+    private final WorkShares shares;
     private int commandIndex;
     private long answerBytes;
 
@@ -44,6 +44,7 @@ final class BatchExecution {
         this.listener = listener;
         this.env = env;
         this.sequence = sequence;
+        this.shares = new WorkShares(env.rules().batchAnswerBytesMax());
         this.executed = Digest.hasher().add(chainHead).add(sequence);
     }
 
@@ -86,21 +87,24 @@ final class BatchExecution {
                                         envelope.operations().get(index))
                         ? runUnmetered(envelope, index)
                         : ofClient.apply(index));
-        long stepsBefore = shares.left;
-        List<Reply> replies = execution.replies(this::hasCapacityAfter);
+        long stepsBefore = share.ownLeft;
+        List<Reply> replies =
+                execution.replies(resultBytes -> hasCapacityAfter(resultBytes) && (isReplica || share.left(0) >= 0));
+        ByteString leaf = WindowCodec.answer(envelope, replies);
+        share.answered(execution.repeats(), leaf.size());
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(CoreStatus.AHEAD);
         workDone.add(new EnvelopeWork(
                 envelope.digest(),
                 envelope.client(),
                 envelope.bytes().size(),
-                stepsBefore - shares.left,
+                stepsBefore - share.ownLeft,
                 execution.hasProgressed(),
                 !isCutShort && !execution.isPutOff()));
 
         answer(
                 envelope,
-                WindowCodec.answer(envelope, replies),
+                leaf,
                 execution.hasUsedNumber() ? ByteString.EMPTY : envelope.digest().bytes());
     }
 
@@ -136,6 +140,9 @@ final class BatchExecution {
         WorkMeter work = env.journal().work();
         work.start(steps);
         Reply reply = execute(envelope, index);
+        if (ServiceFailure.isRefusalOrFailure(reply)) {
+            work.count(EnvelopeWork.REFUSAL_STEPS);
+        }
         long spent = ServiceFailure.isError(reply) ? steps : steps - work.stepsLeft();
         share.spent(payloadBytes, spent);
         return EnvelopeExecution.isPutOff(reply) && WorkShares.isWhole(steps, payloadBytes)
@@ -313,7 +320,14 @@ final class BatchExecution {
 
         private final Map<ClientId, Share> byClient = new LinkedHashMap<>();
 
+        /** One share pays for half of a batch's answers. That is a step for 8 bytes, or for fewer on a small heap. */
+        private final long answerBytesPerShare;
+
         private long left = EnvelopeWork.BATCH_STEPS_MAX;
+
+        WorkShares(long batchAnswerBytesMax) {
+            answerBytesPerShare = Math.max(1, batchAnswerBytesMax / 2);
+        }
 
         Share of(ClientId client) {
             return byClient.computeIfAbsent(client, unused -> new Share());
@@ -338,9 +352,22 @@ final class BatchExecution {
             }
 
             void spent(int payloadBytes, long steps) {
-                long all = own(payloadBytes) + steps;
-                left -= all;
-                ownLeft -= all;
+                charge(own(payloadBytes) + steps);
+            }
+
+            /**
+             * Charges an envelope's answer, with the operations that were answered from memory. This follows the
+             * envelope's commands, so that its repeats can never keep its next command from a whole share.
+             */
+            void answered(int repeats, int answerBytes) {
+                long paidBytes = Math.min(answerBytes, 2 * answerBytesPerShare);
+                charge(repeats * OPERATION_STEPS + paidBytes * EnvelopeWork.CLIENT_STEPS_MAX / answerBytesPerShare);
+            }
+
+            /** Work beyond the share delays this client in the fair queue, and takes nothing from the others. */
+            private void charge(long steps) {
+                left -= Math.min(steps, Math.max(0, ownLeft));
+                ownLeft -= steps;
             }
         }
     }

@@ -348,6 +348,9 @@ public final class BatchExecutor {
                             .map(asked -> query(NamedRequest.TAG, asked.payload(), Dispatcher::explain)))
                     .orElse(reply);
         }
+        if (ServiceFailure.isError(reply)) {
+            env.journal.work().start(0); // As for a command: no meter counts the unwinding of a deep stack.
+        }
         env.journal.commit();
         return reply;
     }

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
+import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,13 @@ final class CommandContext {
         Publication {
             Codec.STRING.check(requireNonNull(topic, "expected a topic"));
             requireNonNull(payload, "expected a payload");
+            // A subject often comes from the request, so a long one is no bug of the service.
+            if (Utf8.encodedLength(topic) > Limits.TOPIC_BYTES_MAX) {
+                throw new RefusedException(
+                        CoreStatus.MALFORMED_COMMAND,
+                        "expected an event whose name and subject take at most " + Limits.TOPIC_BYTES_MAX
+                                + " bytes: use a shorter subject");
+            }
         }
     }
 
@@ -234,12 +242,18 @@ final class CommandContext {
 
         @Override
         public Reply call(ByteString request) {
-            return nested(NamedRequest.TAG, request, OptionalInt.of(services.tag(position)));
+            return charged(nested(NamedRequest.TAG, request, OptionalInt.of(services.tag(position))));
         }
 
         @Override
         public Reply forward(int service, ByteString payload) {
-            return nested(service, payload, OptionalInt.empty());
+            return charged(nested(service, payload, OptionalInt.empty()));
+        }
+
+        /** The caller may turn a refusal into a success, so the refusal is charged here. */
+        private Reply charged(Reply reply) {
+            work.count(reply.effective() ? 0 : EnvelopeWork.REFUSAL_STEPS);
+            return reply;
         }
 
         private Reply nested(int service, ByteString payload, OptionalInt author) {
@@ -315,13 +329,14 @@ final class CommandContext {
                     publications.size() < Limits.PUBLICATIONS_PER_COMMAND_MAX,
                     "expected at most %s publications in one command",
                     Limits.PUBLICATIONS_PER_COMMAND_MAX);
+            Publication publication = new Publication(topic, payload);
             publishedBytes += payload.size();
             checkState(
                     publishedBytes <= Limits.PUBLICATION_BYTES_PER_COMMAND_MAX,
                     "expected at most %s bytes published in one command",
                     Limits.PUBLICATION_BYTES_PER_COMMAND_MAX);
-            work.spend(PUBLISH_STEPS + payload.size() / PUBLISHED_BYTES_PER_STEP);
-            publications.add(new Publication(topic, payload));
+            work.spend(PUBLISH_STEPS + (topic.length() + payload.size()) / PUBLISHED_BYTES_PER_STEP);
+            publications.add(publication);
         }
     }
 }

@@ -43,6 +43,12 @@ public final class CoreCommands {
     /** The nonce of a later incarnation. */
     public static final int NONCE_BYTES = 32;
 
+    /** The most fields of a command. The largest announcement has half as many. */
+    private static final int FIELDS_MAX = 1 << 15;
+
+    /** The cost of parsing a field, which takes two bytes at least. */
+    private static final int FIELD_STEPS = 8;
+
     private final SignatureCheck signatures;
     private final CoreState state;
     private final ExecutionLimits rules;
@@ -163,9 +169,9 @@ public final class CoreCommands {
     }
 
     Reply apply(Ordered command, MountedServices services) {
+        state.space.work().spend(parsingSteps(command.payload()));
         try {
-            HostCommand decoded =
-                    HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), command.payload()));
+            HostCommand decoded = decode(command.payload());
             return switch (decoded.getCommandCase()) {
                 case CLOCK_READING ->
                     readClock(command, decoded.getClockReading().getEpochMicros());
@@ -198,6 +204,7 @@ public final class CoreCommands {
 
     /** Answers a question about the record of faults. Any client may ask, so it pays a step for each byte. */
     Reply query(ByteString query) {
+        state.space.work().count(parsingSteps(query));
         Optional<ByteString> answer = parse(query)
                 .filter(asked -> asked.hasFaultRecord() || asked.hasEvidenceOf())
                 .map(asked -> asked.hasFaultRecord()
@@ -218,10 +225,18 @@ public final class CoreCommands {
 
     private static Optional<HostCommand> parse(ByteString payload) {
         try {
-            return Optional.of(HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), payload)));
+            return Optional.of(decode(payload));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
+    }
+
+    private static HostCommand decode(ByteString payload) throws InvalidProtocolBufferException {
+        return HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), payload, FIELDS_MAX));
+    }
+
+    private static long parsingSteps(ByteString payload) {
+        return (long) FIELD_STEPS * Math.min(payload.size() / 2, FIELDS_MAX);
     }
 
     private boolean isLatest(Ordered command) {

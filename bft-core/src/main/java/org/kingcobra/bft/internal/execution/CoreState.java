@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
+import com.google.common.io.BaseEncoding;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.internal.wire.AgreedTimeState;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.state.Codec;
@@ -167,10 +169,14 @@ final class CoreState {
     /**
      * Numbers the events of each topic, so that a subscriber notices a gap. With too many topics, the half that was
      * idle for longest is forgotten. A topic without a count continues above all forgotten numbers, and its first event
-     * is marked as the first.
+     * is marked as the first. No client pays for these counts, so a long topic is kept as a short hash.
      */
     static final class EventNumbers {
         static final int TOPICS_MAX = 1 << 16;
+        private static final int PLAIN_CHARACTERS_MAX = 16;
+
+        /** In Base64 a hash is longer than any plain topic, so it equals none. */
+        private static final int HASH_BYTES = 15;
 
         private record Count(long number, long sequence) {
             static final Codec<Count> CODEC = new Codec<>() {
@@ -200,15 +206,24 @@ final class CoreState {
 
         /** The next event of a topic, published in the batch of a sequence. */
         PublishedEvent next(CommandContext.Publication publication, long sequence) {
-            Optional<Count> last = topics.get(publication.topic());
+            String key = keyOf(publication.topic());
+            Optional<Count> last = topics.get(key);
             long number = last.map(Count::number).orElseGet(highestForgotten::get) + 1;
-            topics.put(publication.topic(), new Count(number, sequence));
+            topics.put(key, new Count(number, sequence));
             return PublishedEvent.newBuilder()
                     .setTopic(publication.topic())
                     .setNumber(number)
                     .setFirst(last.isEmpty())
                     .setPayload(publication.payload())
                     .build();
+        }
+
+        private static String keyOf(String topic) {
+            if (topic.length() <= PLAIN_CHARACTERS_MAX) {
+                return topic;
+            }
+            ByteString hash = Digest.of(ByteString.copyFromUtf8(topic)).bytes();
+            return BaseEncoding.base64().encode(hash.toByteArray(), 0, HASH_BYTES);
         }
 
         void forgetIfTooMany() {

@@ -26,7 +26,7 @@ final class EnvelopeExecution {
     private Optional<ExecutedRun> run = Optional.empty();
     private boolean putOff;
     private boolean hasProgressed;
-    private boolean hasUsedNumber;
+    private int repeats;
     private final long firstFree;
     private long resultBytes;
 
@@ -48,7 +48,7 @@ final class EnvelopeExecution {
 
         boolean isCut = false;
         for (int i = 0; i < envelope.operations().size(); i++) {
-            Reply reply = !isCut && hasCapacity.test(resultBytes) ? reply(i) : Reply.refused(CoreStatus.AHEAD);
+            Reply reply = !isCut && hasCapacity.test(resultBytes) ? reply(i) : PUT_OFF;
             isCut |= isPutOff(reply);
             resultBytes += reply.result().size();
             replies.add(reply);
@@ -60,13 +60,13 @@ final class EnvelopeExecution {
     private Reply reply(int index) {
         long number = envelope.firstOperation() + index;
         if (number < window.floor()) {
-            hasUsedNumber = true;
+            repeats++;
             return Reply.refused(CoreStatus.EXPIRED);
         }
         long fingerprint = envelope.fingerprint(index);
         Optional<ExecutedRun> earlier = number < firstFree ? window.find(number) : Optional.empty();
         if (earlier.isPresent()) {
-            hasUsedNumber = true;
+            repeats++;
             endRun();
             return earlier.get().fingerprint(number) == fingerprint
                     ? earlier.get().reply(number)
@@ -102,7 +102,12 @@ final class EnvelopeExecution {
 
     /** Whether an operation's number had expired or was used before, so that the operation was not executed now. */
     boolean hasUsedNumber() {
-        return hasUsedNumber;
+        return repeats > 0;
+    }
+
+    /** The number of those operations. */
+    int repeats() {
+        return repeats;
     }
 
     /** Whether an operation was executed for the first time. */

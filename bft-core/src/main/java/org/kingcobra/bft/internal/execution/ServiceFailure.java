@@ -27,6 +27,11 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
         return isUndone ? refused : Reply.ended(CoreStatus.SERVICE_FAILED, refused.result());
     }
 
+    /** Whether an exception may have caused the reply, inside the service or outside. */
+    static boolean isRefusalOrFailure(Reply reply) {
+        return !reply.effective() || reply.is(CoreStatus.SERVICE_FAILED);
+    }
+
     /** Whether the service may have run out of stack: unwinding a deep one takes up to a second, which no meter counts. */
     static boolean isError(Reply reply) {
         return reply.is(CoreStatus.SERVICE_FAILED) && reply.text().equals(ERROR_NAME);

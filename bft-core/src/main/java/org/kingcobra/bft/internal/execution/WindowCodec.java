@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.ClientWindow.WindowHistory;
 import org.kingcobra.bft.internal.wire.ClientWindowState;
@@ -22,6 +23,9 @@ import org.kingcobra.bft.state.MalformedStateException;
 final class WindowCodec {
     private static final OperationResult DONE =
             OperationResult.newBuilder().setEffective(true).build();
+
+    private static final OperationResult AHEAD =
+            OperationResult.newBuilder().setStatus(CoreStatus.AHEAD.code()).build();
 
     private WindowCodec() {}
 
@@ -80,6 +84,8 @@ final class WindowCodec {
     static OperationResult encode(Reply reply) {
         if (reply.effective() && reply.isDone() && reply.result().isEmpty()) {
             return DONE;
+        } else if (EnvelopeExecution.isPutOff(reply)) {
+            return AHEAD;
         }
         return OperationResult.newBuilder()
                 .setEffective(reply.effective())

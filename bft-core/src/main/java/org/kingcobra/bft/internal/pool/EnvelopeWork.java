@@ -18,4 +18,10 @@ public record EnvelopeWork(
 
     /** The limit for all keys together. An eighth of a share is left after the most expensive envelope. */
     public static final long BATCH_STEPS_MAX = CLIENT_STEPS_MAX + CLIENT_STEPS_MAX / 8;
+
+    /**
+     * The further cost of a command or a nested call that is refused or fails. It may have made several exceptions with
+     * their stack traces, which no meter sees.
+     */
+    public static final long REFUSAL_STEPS = 1 << 10;
 }

@@ -37,7 +37,6 @@ import org.kingcobra.bft.model.Limits;
 /** The clients that are connected to one replica. It runs on the transport's event loop. */
 final class ClientSessions {
     static final int TOPICS_MAX = 256;
-    static final int TOPIC_BYTES_MAX = 256;
 
     /** Subscriptions of all clients together, beyond the first few of each. */
     private static final int SUBSCRIPTIONS_MAX = 1 << 15;
@@ -216,9 +215,13 @@ final class ClientSessions {
             case REQUEST -> request(session, payload);
             case READ -> read(session, Wire.parse(LinkRead.getDefaultInstance(), payload));
             case SUBSCRIBE ->
-                subscribe(session, LinkCodec.atMost(payload, TOPIC_BYTES_MAX).toStringUtf8());
+                subscribe(
+                        session,
+                        LinkCodec.atMost(payload, Limits.TOPIC_BYTES_MAX).toStringUtf8());
             case UNSUBSCRIBE ->
-                unsubscribe(session, LinkCodec.atMost(payload, TOPIC_BYTES_MAX).toStringUtf8());
+                unsubscribe(
+                        session,
+                        LinkCodec.atMost(payload, Limits.TOPIC_BYTES_MAX).toStringUtf8());
             default -> throw LinkCodec.unexpected(kind);
         }
     }

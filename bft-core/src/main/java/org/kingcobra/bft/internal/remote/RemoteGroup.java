@@ -247,9 +247,9 @@ abstract class RemoteGroup extends ClientRuntime {
         ByteString name = ByteString.copyFromUtf8(topic);
         synchronized (topics) {
             checkArgument(
-                    name.size() <= ClientSessions.TOPIC_BYTES_MAX,
+                    name.size() <= Limits.TOPIC_BYTES_MAX,
                     "expected a topic of at most %s bytes",
-                    ClientSessions.TOPIC_BYTES_MAX);
+                    Limits.TOPIC_BYTES_MAX);
             checkState(
                     topics.size() < ClientSessions.TOPICS_MAX || topics.containsKey(topic),
                     "expected at most %s topics for one client: close a subscription",

@@ -30,9 +30,19 @@ public final class Wire {
      * @throws InvalidProtocolBufferException if the bytes are malformed, not {@link #bounded}, or hold more than the result
      *     shows: an unknown field, a field twice, or two cases of a {@code oneof}
      */
-    @SuppressWarnings("unchecked") // A message's parser returns messages of its class.
     public static <M extends Message> M parse(M type, ByteString bytes) throws InvalidProtocolBufferException {
-        CodedInputStream input = bounded(type, bytes).newCodedInput();
+        return parseExactly(type, bounded(type, bytes));
+    }
+
+    /** As {@link #parse(Message, ByteString)}, for a message that never needs more than this many fields. */
+    public static <M extends Message> M parse(M type, ByteString bytes, int fieldsMax)
+            throws InvalidProtocolBufferException {
+        return parseExactly(type, bounded(type, bytes, fieldsMax));
+    }
+
+    @SuppressWarnings("unchecked") // A message's parser returns messages of its class.
+    private static <M extends Message> M parseExactly(M type, ByteString bytes) throws InvalidProtocolBufferException {
+        CodedInputStream input = bytes.newCodedInput();
         input.enableAliasing(true);
         M message = (M) DiscardUnknownFieldsParser.wrap(type.getParserForType()).parseFrom(input);
         if (message.getSerializedSize() != bytes.size()) {
@@ -65,6 +75,24 @@ public final class Wire {
         }
         throw new InvalidProtocolBufferException(
                 "expected at most " + fieldsMax + " fields in " + bytes.size() + " bytes");
+    }
+
+    /**
+     * Returns the bytes if they are too few for more than this many fields, or if a scan finds no more. The scan stops at
+     * the limit, and counts as {@link #fieldsLeft(Message, ByteString, int)} does.
+     *
+     * @throws InvalidProtocolBufferException otherwise
+     */
+    public static ByteString bounded(Message type, ByteString bytes, int fieldsMax)
+            throws InvalidProtocolBufferException {
+        try {
+            if (bytes.size() <= fieldsMax || fieldsLeft(type, bytes, fieldsMax) >= 0) {
+                return bytes;
+            }
+        } catch (IOException e) {
+            throw new InvalidProtocolBufferException(e);
+        }
+        throw new InvalidProtocolBufferException("expected at most " + fieldsMax + " fields");
     }
 
     /**

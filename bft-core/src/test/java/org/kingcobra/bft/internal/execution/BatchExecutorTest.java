@@ -83,10 +83,10 @@ class BatchExecutorTest {
     }
 
     @Test
-    void retriesOfALargeAnswerAreAheadBeyondTheLimitOfABatch() {
+    void retriesOfALargeAnswerAreAheadBeyondHalfTheLimitOfABatch() {
         ByteString envelope = envelope(1, 1, nCopies(4, "long"));
         List<Reply> replies = harness.orderTogether(Collections.nCopies(20, envelope));
-        int answered = 4 * (Limits.BATCH_ANSWER_BYTES_MAX / Limits.ENVELOPE_RESULT_BYTES_MAX);
+        int answered = 4 * (Limits.BATCH_ANSWER_BYTES_MAX / 2 / Limits.ENVELOPE_RESULT_BYTES_MAX);
         assertTrue(replies.subList(0, answered).stream().allMatch(Reply::isDone));
         assertTrue(replies.subList(answered, 80).stream().allMatch(reply -> reply.is(CoreStatus.AHEAD)));
     }
