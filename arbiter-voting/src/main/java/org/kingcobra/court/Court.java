@@ -70,6 +70,7 @@ public final class Court implements StandingRegistry, MarketCourt {
         this.rules = rules;
         service.capacity(
                 Long.MAX_VALUE); // The CourtLimits bound the maps. A quota could keep a party from its defence.
+        service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL);
         treasury = new Treasury(service);
         members = new Members(service, rules, treasury, capacity.members());
         availabilities = new Availabilities(service, members);

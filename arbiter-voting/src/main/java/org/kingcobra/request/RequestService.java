@@ -36,6 +36,16 @@ public final class RequestService {
 
     private RequestService(Definition service, ClientId suggestionAuthority) {
         service.capacity(MarketLimits.CAPACITY_BYTES);
+        service.temporaryRefusals(
+                MarketStatus.AGREED_TIME_UNKNOWN,
+                MarketStatus.REQUEST_ID_AHEAD_OF_TIME,
+                MarketStatus.PROVIDER_BUSY,
+                MarketStatus.QUEUE_FULL,
+                MarketStatus.QUEUE_EMPTY,
+                MarketStatus.QUOTA_EXHAUSTED,
+                MarketStatus.MARKET_FULL,
+                MarketStatus.PAYMENT_NOT_HELD,
+                MarketStatus.PAYMENT_NOT_RELEASED);
         registry = new Registry(service);
         book = new RequestBook(service);
         requests = new Requests(service, book, registry);

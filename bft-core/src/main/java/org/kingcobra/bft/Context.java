@@ -39,8 +39,9 @@ public interface Context {
 
     /**
      * Executes a payload as a command of the same client, in the service with this tag, which is mounted below the caller.
-     * With {@link NamedRequest#TAG} it reaches any typed service. If the reply is not effective, or the service throws, its
-     * changes and events are undone.
+     * With {@link NamedRequest#TAG} it reaches any typed service. The reply is the one that the client would get: listeners
+     * have heard the command's events, and an exception is {@link CoreStatus#SERVICE_FAILED}. Unless the reply is effective,
+     * the command is undone. A result must leave 256 bytes of the limit for the caller's own answer.
      *
      * @return {@link CoreStatus#UNKNOWN_SERVICE} or {@link CoreStatus#UNKNOWN_REQUEST} if there is no such service
      */
@@ -48,7 +49,28 @@ public interface Context {
         return Reply.refused(CoreStatus.UNKNOWN_SERVICE);
     }
 
-    /** As {@link #forward} for a {@link NamedRequest} that the service makes itself, so it is the {@link #caller} there. */
+    /** Whether a typed service that has taken part in this command has declared that this refusal only means "not yet". */
+    default boolean isTemporary(Reply refusal) {
+        return false;
+    }
+
+    /** The heap of one replica that the group's rules assume, from 64 MiB to 2 GiB. It is equal on all replicas. */
+    default long heapBytes() {
+        return 2L << 30;
+    }
+
+    /**
+     * A service that numbers things must continue above this number. It is 0 until the group is recovered. Then it lies above
+     * all numbers that the lost batches may have given out. {@code Invocation.nextId} obeys it.
+     */
+    default long idFloor() {
+        return 0;
+    }
+
+    /**
+     * Executes a {@link NamedRequest} that the service makes itself, so it is the {@link #caller} there. If the reply is not
+     * effective, or the service throws, its changes and events are undone. Listeners hear them when the command ends.
+     */
     default Reply call(ByteString request) {
         return forward(NamedRequest.TAG, request);
     }

@@ -94,6 +94,15 @@ public final class Ledger implements Service, StakeRegistry {
         queries = new QueryHandler(state, escrows, rootProofs);
         ServicePayments payments = new ServicePayments(state, escrowCommands, change, reaper);
 
+        service.temporaryRefusals(
+                LedgerStatus.COIN_IN_ESCROW,
+                LedgerStatus.COIN_MOVED_TOO_OFTEN,
+                LedgerStatus.TOO_MANY_ESCROWS,
+                LedgerStatus.TOO_MANY_RECEIPTS,
+                LedgerStatus.OPENED_A_MOMENT_AGO,
+                // These payloads can never succeed, so the payer may safely choose other coins under the same id.
+                LedgerStatus.HOP_GONE_BY,
+                LedgerStatus.ALREADY_TRANSFERRED);
         service.command(Mint.class, balancing(new Minting(state)::mint));
         service.command(Retire.class, balancing(reaper::retire));
         service.command(Reap.class, (reap, call) -> reaper.reap());

@@ -1,8 +1,6 @@
 package org.kingcobra.spring;
 
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
@@ -52,13 +50,13 @@ final class EmbeddedConfiguration {
                 () -> options.withFolder(Path.of(folder), properties.engine().durability()));
     }
 
+    /** The parameter {@code identity} makes Spring write the key first, because a folder with a group must hold it. */
     @Bean
     @Lazy(false)
     @ConditionalOnMissingBean
     ReplicaGroup kingcobraGroup(
             KingCobraProperties properties, GroupOptions options, Identity identity, ObjectProvider<Mount> services) {
-        Mount[] mounts = ReplicaSettings.mounts(
-                services, () -> Optional.of(IdempotencyService.mount(identity.id(), List.of(identity.id()))));
+        Mount[] mounts = ReplicaSettings.mounts(services, IdempotencyService::mount);
         int replicas = properties.embedded().replicas();
         ReplicaGroup group = SetupException.checked(
                 "the Mount beans and the properties under kingcobra.embedded",

@@ -1,10 +1,6 @@
 package org.kingcobra.spring;
 
-import com.google.common.base.Splitter;
-import com.google.protobuf.ByteString;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
@@ -16,7 +12,6 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.spring.KingCobraProperties.Mode;
 import org.slf4j.Logger;
@@ -33,9 +28,6 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnMode({Mode.REPLICA, Mode.CLIENT})
 final class NetworkConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkConfiguration.class);
-
-    /** The setting of group.yaml with the keys that may use request ids. {@code kingcobra init} writes it. */
-    private static final String KEYS_WITH_IDS = "keysWithRequestIds";
 
     @Bean
     @ConditionalOnMissingBean
@@ -100,31 +92,12 @@ final class NetworkConfiguration {
         Mount[] mounts = ReplicaSettings.mounts(
                 services,
                 () -> SetupException.checked(
-                        "the service settings in group.yaml", () -> requestIds(config.services())));
+                        "the service settings in group.yaml", () -> IdempotencyService.mount(config.services())));
         ReplicaServer replica = SetupException.checked(
                 "the Mount beans and the properties under kingcobra.replica",
                 () -> Replicas.join(config, id, options, mounts));
         LOG.info("Replica {} listens", id);
         return replica;
-    }
-
-    /** All replicas must permit the same keys, so these come from the group's file. */
-    private static Optional<Mount> requestIds(Map<String, String> settings) {
-        String authority = settings.get(GroupConfig.AUTHORITY);
-        String permitted = settings.get(KEYS_WITH_IDS);
-        if (authority == null || permitted == null) {
-            LOG.info(
-                    "The group refuses request ids, because its file lacks the service settings {} and {}",
-                    GroupConfig.AUTHORITY,
-                    KEYS_WITH_IDS);
-            return Optional.empty();
-        }
-        List<ClientId> keys = Splitter.on(' ')
-                .omitEmptyStrings()
-                .splitToStream(permitted)
-                .map(hex -> new ClientId(ByteString.fromHex(hex)))
-                .toList();
-        return Optional.of(IdempotencyService.mount(new ClientId(ByteString.fromHex(authority)), keys));
     }
 
     /** The parameter {@code replica} makes Spring close the client first, because its last commands may need the replica. */

@@ -35,7 +35,7 @@ final class ReplicaSettings {
     }
 
     /** The application's services in the order of their tags, with request ids unless it mounts those itself. */
-    static Mount[] mounts(ObjectProvider<Mount> beans, Supplier<Optional<Mount>> requestIds) {
+    static Mount[] mounts(ObjectProvider<Mount> beans, Supplier<Mount> requestIds) {
         List<Mount> mounts = new ArrayList<>(beans.stream().toList());
         if (mounts.isEmpty()) {
             throw new SetupException(
@@ -43,7 +43,7 @@ final class ReplicaSettings {
                     "Set kingcobra.mode to client if it only calls a group. " + DECLARE_A_SERVICE);
         }
         if (mounts.stream().noneMatch(mount -> mount.name().equals(IdempotencyService.NAME))) {
-            requestIds.get().ifPresent(mounts::add);
+            mounts.add(requestIds.get());
         }
         mounts.sort(Comparator.comparingInt(Mount::tag));
         return mounts.toArray(Mount[]::new);

@@ -205,7 +205,7 @@ class StarterIT {
         GroupConfig config = GroupConfig.create(folder, List.of(new Address("127.0.0.1", port)));
         Identity shop = Identities.generate();
         config.saveIdentity("shop", shop);
-        config.withServices(Map.of("authority", hex(config.identity("authority")), "keysWithRequestIds", hex(shop)))
+        config.withServices(Map.of("authority", hex(config.identity("authority"))))
                 .save(folder.resolve(GroupConfig.FILE_NAME));
     }
 

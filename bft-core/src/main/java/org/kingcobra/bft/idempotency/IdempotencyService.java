@@ -2,23 +2,26 @@ package org.kingcobra.bft.idempotency;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
-import java.util.List;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.Status;
+import org.kingcobra.bft.idempotency.OutcomeStore.Recorded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.ServiceCell;
-import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 
 /**
@@ -26,8 +29,14 @@ import org.kingcobra.bft.service.Services;
  * Operation numbers protect the retries of one instance. Request ids protect those of all instances of a key.
  * The command and its record are one atomic step, as in RIFL (Lee et al., SOSP 2015).
  *
- * <p>Ids belong to the signing key. Only keys that the authority permits have a history, so no stranger can shorten one.
- * Applications call {@link RequestIds}. The commands here are for gateways, which relay payloads.
+ * <ul>
+ *   <li>Ids belong to the signing key, and every key that the group serves may use them.
+ *   <li>An outcome is always the reply of the command that ran. No client can supply one.
+ *   <li>An id holds for the retention. Time in which the group stands still does not count.
+ *   <li>A key may hold twice as many bytes as remain free of the budget. Beyond that, its new ids are refused.
+ * </ul>
+ *
+ * <p>Applications call {@link RequestIds}.
  */
 @Namespace(IdempotencyService.NAME)
 public final class IdempotencyService {
@@ -35,213 +44,193 @@ public final class IdempotencyService {
     public static final int TAG = 9;
     /** The name of the service's mount. */
     public static final String NAME = "idempotency";
-    /** The most keys that may use request ids. */
-    public static final int KEYS_MAX = 16;
-    /** The number of ids that are remembered for each key. The oldest are forgotten first. */
-    public static final int IDS_PER_KEY = 16_384;
-    /** The most bytes of a note and a result together. A longer result is returned once and not kept. */
-    public static final int OUTCOME_BYTES_MAX = 256;
+    /** How long an id holds, unless the mount names another time. */
+    public static final Duration DEFAULT_RETENTION = Duration.ofMinutes(10);
+    /** The service setting of {@code group.yaml} that names the retention in seconds. It may be missing. */
+    public static final String RETENTION_SETTING = "requestIdSeconds";
 
-    private static final int DELETIONS_PER_COMMAND = 2_048;
+    private static final Duration RETENTION_MAX = Duration.ofDays(3_650);
 
-    /** More than it costs to record an outcome and to answer with the largest result. */
-    private static final int RECORDING_STEPS_MAX = 1 << 17;
+    /** The default budget is this part of a replica's heap. */
+    private static final int HEAP_SHARE = 4;
 
     /**
-     * Executes a payload unless the id has an outcome. A refusal is not recorded: send {@link RecordRefusal} to make it final.
+     * Executes a payload, unless the id has a final outcome. A repeat must have the same service, payload and note.
      *
-     * @param note kept with the outcome
-     * @param service {@link org.kingcobra.bft.NamedRequest#TAG}, or a tag below {@link #TAG}
+     * @param id 1 to 128 printable ASCII characters without spaces
+     * @param service {@link NamedRequest#TAG}, or a tag below {@link #TAG}
+     * @param note the sender's own words, which the group never reads. Unless they are empty, the group keeps this
+     *     command for {@link Recall}
+     * @param firstSentMicros no later than the agreed time of the first attempt, or 0 if unknown. With 0, an id that has
+     *     expired counts as new
      */
-    public record ExecuteOnce(IdempotencyKey key, String note, int service, ByteString payload)
+    public record ExecuteOnce(String id, int service, ByteString payload, String note, long firstSentMicros)
             implements Command<Outcome> {
+        private static final Pattern ID = Pattern.compile("[!-~]{1,128}");
+
+        /**
+         * Checks the id.
+         *
+         * @throws IllegalArgumentException unless {@link #isId} accepts it
+         */
         public ExecuteOnce {
-            checkNote(note);
+            checkArgument(isId(id), "expected an id of 1 to 128 printable ASCII characters without spaces");
+        }
+
+        /** A command without a note or a time. */
+        public ExecuteOnce(String id, int service, ByteString payload) {
+            this(id, service, payload, "", 0);
+        }
+
+        /** Whether the text has 1 to 128 printable ASCII characters without spaces. */
+        public static boolean isId(String text) {
+            return ID.matcher(text).matches();
         }
     }
-
-    /** Records a refusal unless the id has an outcome. No later attempt takes effect. */
-    public record RecordRefusal(IdempotencyKey key, String note, Reply refusal) implements Command<Outcome> {
-        public RecordRefusal {
-            checkNote(note);
-        }
-    }
-
-    /** The authority lets a key use ids. It is safe to repeat. */
-    public record PermitIds(ClientId key) implements Command<Done> {}
-
-    /** The authority ends a permit, and deletes a part of the key's history. Repeat it until it answers true. */
-    public record RevokeIds(ClientId key) implements Command<Boolean> {}
 
     /**
-     * The outcome of a request.
-     *
-     * @param operation the attempt that is answered, which may be a repeat
-     * @param isRecorded false for a refusal that a later attempt may overturn
-     * @param isResultDropped whether the reply lacks its result, because that was too long to keep
+     * Asks for the sender's own command that has the outcome of an id, if that had a note. It serves a sender that cannot
+     * build the same payload again, such as a payer whose coins are gone.
      */
-    public record Outcome(
-            OperationId operation, String note, Reply reply, boolean isRecorded, boolean isResultDropped) {}
+    public record Recall(String id) implements Command<Optional<ExecuteOnce>> {}
 
-    private record History(long recorded, long forgottenUntilMicros, boolean isRevoked) {}
+    /** Is always refused, as {@link IdempotencyStatus#ID_WITHDRAWN}. Under an id, it keeps delayed attempts from taking effect. */
+    public record Withdraw() implements Command<Done> {}
 
-    private record Id(ClientId key, Digest ofText) {}
+    /**
+     * The outcome of a command under an id.
+     *
+     * @param isFinal whether every repeat gets this reply. It is false for a refusal that only means "not yet"
+     * @param sequence the batch that gave the reply first
+     * @param agreedTimeMicros the agreed time in that batch, in microseconds since the epoch
+     */
+    public record Outcome(Reply reply, boolean isFinal, long sequence, long agreedTimeMicros) {}
 
-    private record Recorded(Digest fingerprint, String note, Reply reply, boolean isResultDropped) {
-        static Recorded of(Digest fingerprint, Outcome outcome) {
-            Reply reply = outcome.reply();
-            boolean fits = Utf8.encodedLength(outcome.note()) + reply.result().size() <= OUTCOME_BYTES_MAX;
-            ByteString kept = fits ? ByteString.copyFrom(reply.result().asReadOnlyByteBuffer()) : ByteString.EMPTY;
-            return new Recorded(fingerprint, outcome.note(), new Reply(reply.effective(), reply.status(), kept), !fits);
-        }
-
-        Outcome answerTo(OperationId repeat) {
-            return new Outcome(repeat, note, reply, true, isResultDropped);
-        }
-    }
-
-    private record Position(ClientId key, long number) {}
-
-    private record Arrival(Digest ofText, long atMicros) {}
-
-    private final Definition service;
-    private final int idsPerKey;
-    private final ServiceMap<ClientId, History> histories;
-    private final ServiceMap<Id, Recorded> outcomes;
-    /** Each key's ids, oldest first. */
-    private final ServiceMap<Position, Arrival> arrivals;
-    /** When a history was last deleted. A key that is permitted later may have been its owner. */
-    private final ServiceCell<Long> revokedMicros;
+    private final OutcomeStore outcomes;
+    private final OptionalLong budgetBytes;
 
     /** It is false between two commands, and so no part of the state. */
     private boolean isForwarding;
 
-    private IdempotencyService(Definition service, ClientId authority, List<ClientId> permitted, int idsPerKey) {
-        this.service = service;
-        this.idsPerKey = idsPerKey;
-        service.capacity(Long.MAX_VALUE); // The limits on keys and ids bound the state.
-        histories = service.map("histories", ClientId.class, History.class);
-        outcomes = service.map("outcomes", Id.class, Recorded.class);
-        arrivals = service.map("arrivals", Position.class, Arrival.class);
-        revokedMicros = service.cell("revoked", Long.class, 0L);
-        permitted.forEach(key -> histories.put(key, new History(0, 0, false)));
-
+    private IdempotencyService(Definition service, Duration retention, OptionalLong budgetBytes) {
+        this.budgetBytes = budgetBytes;
+        outcomes = new OutcomeStore(service, TimeUnit.MICROSECONDS.convert(retention));
         Definition outermost = service.guardedBy(call -> call.require(!isForwarding, IdempotencyStatus.NESTED_ID));
-        outermost.command(ExecuteOnce.class, (c, call) -> once(c.key(), call, () -> forward(c, call)));
+        outermost.command(ExecuteOnce.class, this::once);
         outermost.command(
-                RecordRefusal.class,
-                (c, call) -> once(
-                        c.key(),
-                        call,
-                        () -> new Outcome(call.ordered().operation(), c.note(), c.refusal(), true, false)));
-        Definition ofAuthority = outermost.guardedBy(
-                call -> call.require(call.client().equals(authority), IdempotencyStatus.NOT_THE_ID_AUTHORITY));
-        ofAuthority.action(PermitIds.class, (c, call) -> permit(c.key(), call));
-        ofAuthority.command(RevokeIds.class, (c, call) -> revoke(c.key(), call));
+                Recall.class,
+                (recall, call) -> outcomes.find(call.client(), recall.id()).flatMap(Recorded::kept));
+        service.action(Withdraw.class, (withdraw, call) -> {
+            throw new RefusedException(IdempotencyStatus.ID_WITHDRAWN);
+        });
     }
 
     /**
-     * Mounts the service. It reaches every typed service, and others with lower tags.
-     *
-     * @param permitted at most {@value #KEYS_MAX} keys that may use ids from the start
+     * Mounts the service. It reaches every typed service, and others with lower tags. Ids hold for
+     * {@link #DEFAULT_RETENTION}, and may take a quarter of {@link org.kingcobra.bft.Context#heapBytes}.
      */
-    public static Mount mount(ClientId authority, List<ClientId> permitted) {
-        return mount(authority, permitted, IDS_PER_KEY);
+    public static Mount mount() {
+        return mount(DEFAULT_RETENTION);
     }
 
     /**
-     * As {@link #mount(ClientId, List)}, with a shorter history: 1 to {@value #IDS_PER_KEY} ids for each key.
+     * As {@link #mount()}, with another retention. The group records it, so it never changes.
      *
-     * @throws IllegalArgumentException if there are more than {@value #KEYS_MAX} keys, or the number of ids is out of
-     *     range
+     * @throws IllegalArgumentException unless the retention is between a second and ten years
      */
-    public static Mount mount(ClientId authority, List<ClientId> permitted, int idsPerKey) {
-        checkArgument(permitted.size() <= KEYS_MAX, "expected at most %s keys, got %s", KEYS_MAX, permitted.size());
-        checkArgument(
-                idsPerKey >= 1 && idsPerKey <= IDS_PER_KEY, "expected 1 to %s ids, got %s", IDS_PER_KEY, idsPerKey);
-        List<ClientId> keys = List.copyOf(permitted);
-        return Services.mount(TAG, NAME, service -> new IdempotencyService(service, authority, keys, idsPerKey));
+    public static Mount mount(Duration retention) {
+        return mount(retention, OptionalLong.empty());
     }
 
-    private static void checkNote(String note) {
-        checkArgument(
-                Utf8.encodedLength(note) <= OUTCOME_BYTES_MAX,
-                "expected a note of at most %s bytes",
-                OUTCOME_BYTES_MAX);
+    /**
+     * As {@link #mount(Duration)}, with another budget.
+     *
+     * @param budgetBytes the heap for all ids on each replica. An id takes about 270 bytes and its answer
+     * @throws IllegalArgumentException also if the budget is below 1 byte
+     */
+    public static Mount mount(Duration retention, long budgetBytes) {
+        checkArgument(budgetBytes > 0, "expected a budget of at least 1 byte, got %s", budgetBytes);
+        return mount(retention, OptionalLong.of(budgetBytes));
     }
 
-    private Outcome once(IdempotencyKey key, Invocation call, Supplier<Outcome> attempt) {
-        History history = histories.require(call.client(), IdempotencyStatus.IDS_NOT_PERMITTED);
-        call.require(!history.isRevoked(), IdempotencyStatus.IDS_NOT_PERMITTED);
-        Id id = new Id(call.client(), Digest.of(ByteString.copyFromUtf8(key.id())));
-        Optional<Recorded> earlier = outcomes.get(id);
+    /**
+     * As {@link #mount()}, with the retention that a group's service settings name under {@value #RETENTION_SETTING}.
+     *
+     * @throws IllegalArgumentException if that is no valid number of seconds
+     */
+    public static Mount mount(Map<String, String> settings) {
+        String seconds = settings.get(RETENTION_SETTING);
+        return seconds == null ? mount() : mount(Duration.ofSeconds(Long.parseLong(seconds)));
+    }
+
+    private static Mount mount(Duration retention, OptionalLong budgetBytes) {
+        checkArgument(
+                retention.toSeconds() >= 1 && retention.compareTo(RETENTION_MAX) <= 0,
+                "expected request ids to hold between a second and ten years, got %s",
+                retention);
+        String settings =
+                "retention=" + retention + (budgetBytes.isEmpty() ? "" : " budget=" + budgetBytes.getAsLong());
+        return Services.mount(TAG, NAME, service -> new IdempotencyService(service, retention, budgetBytes))
+                .withConfiguration(ByteString.copyFromUtf8(settings));
+    }
+
+    private Outcome once(ExecuteOnce command, Invocation call) {
+        Digest digest = digestOf(command);
+        Optional<Recorded> earlier = outcomes.find(call.client(), command.id());
         if (earlier.isPresent()) {
-            call.require(
-                    earlier.get().fingerprint().equals(key.fingerprint()),
-                    IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST);
-            return earlier.get().answerTo(call.ordered().operation());
+            call.require(earlier.get().command().equals(digest), IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST);
+            return earlier.get().outcome();
         }
         call.require(
-                key.firstSentMicros() <= 0 || key.firstSentMicros() > history.forgottenUntilMicros(),
+                command.firstSentMicros() <= 0 || command.firstSentMicros() > outcomes.expiredUntilMicros(),
                 IdempotencyStatus.ID_TOO_OLD);
-        Outcome outcome = attempt.get();
-        if (outcome.isRecorded()) {
-            outcomes.put(id, Recorded.of(key.fingerprint(), outcome));
-            arrivals.put(new Position(id.key(), history.recorded()), new Arrival(id.ofText(), call.nowMicros()));
-            histories.put(id.key(), new History(history.recorded() + 1, forgetOldest(id.key(), history), false));
+        if (!outcomes.makeRoom(call, budgetBytes.orElse(call.context().heapBytes() / HEAP_SHARE))) {
+            // The command is effective, because the ids that it has dropped must stay dropped.
+            RefusedException full = new RefusedException(
+                    IdempotencyStatus.NO_ROOM_FOR_IDS,
+                    "this key's request ids fill its share of the memory: repeat the command later, under the same id");
+            return new Outcome(full.reply(), false, call.ordered().sequence(), call.nowMicros());
+        }
+        // Nothing can undo a StateMachine's command. So nothing after this line may refuse, or run out of work.
+        Reply reply = forward(command, call);
+        Outcome outcome =
+                new Outcome(reply, isFinal(reply, call), call.ordered().sequence(), call.nowMicros());
+        if (outcome.isFinal()) {
+            Optional<ExecuteOnce> kept = command.note().isEmpty() ? Optional.empty() : Optional.of(command);
+            outcomes.add(call.client(), command.id(), new Recorded(digest, outcome, kept));
         }
         return outcome;
     }
 
-    /** Nothing can undo a {@code StateMachine}'s command. So the work for its record must be left before it runs. */
-    private Outcome forward(ExecuteOnce command, Invocation call) {
-        service.spend(RECORDING_STEPS_MAX);
-        service.space().work().count(-RECORDING_STEPS_MAX);
+    /** A typed request is its name and its body. So two clients that frame it differently send the same command. */
+    private static Digest digestOf(ExecuteOnce command) {
+        Optional<NamedRequest> named =
+                command.service() == NamedRequest.TAG ? NamedRequest.decode(command.payload()) : Optional.empty();
+        return Digest.hasher()
+                .add(named.isPresent() ? Long.MIN_VALUE : command.service())
+                .addSized(ByteString.copyFromUtf8(command.note()))
+                .addSized(ByteString.copyFromUtf8(named.map(NamedRequest::name).orElse("")))
+                .add(named.map(NamedRequest::body).orElse(command.payload()))
+                .digest();
+    }
+
+    private Reply forward(ExecuteOnce command, Invocation call) {
         isForwarding = true;
         try {
-            Reply reply = call.context().forward(command.service(), command.payload());
-            return new Outcome(call.ordered().operation(), command.note(), reply, reply.effective(), false);
+            return call.context().forward(command.service(), command.payload());
         } finally {
             isForwarding = false;
         }
     }
 
-    /** Drops the oldest id of a full history. Returns the time until which ids are forgotten. */
-    private long forgetOldest(ClientId key, History history) {
-        long oldest = history.recorded() - idsPerKey;
-        if (oldest < 0) {
-            return history.forgottenUntilMicros();
-        }
-        // It takes the time of a later id: after an idle period, agreed time lags until the next clock reading.
-        long untilMicros = arrivals.get(new Position(key, oldest + idsPerKey / 16))
-                .orElseThrow()
-                .atMicros();
-        forget(new Position(key, oldest));
-        return untilMicros;
-    }
-
-    private void forget(Position position) {
-        outcomes.remove(
-                new Id(position.key(), arrivals.remove(position).orElseThrow().ofText()));
-    }
-
-    private void permit(ClientId key, Invocation call) {
-        Optional<History> history = histories.get(key);
-        call.require(history.filter(History::isRevoked).isEmpty(), IdempotencyStatus.HISTORY_PARTLY_DELETED);
-        if (history.isEmpty()) {
-            call.require(histories.size() < KEYS_MAX, IdempotencyStatus.TOO_MANY_KEYS_WITH_IDS);
-            histories.put(key, new History(0, revokedMicros.get(), false));
-        }
-    }
-
-    private boolean revoke(ClientId key, Invocation call) {
-        arrivals.withPrefix(key).keys().limit(DELETIONS_PER_COMMAND).toList().forEach(this::forget);
-        if (!arrivals.withPrefix(key).isEmpty()) {
-            histories.put(key, new History(0, 0, true));
-            return false;
-        }
-        histories.remove(key);
-        revokedMicros.set(call.nowMicros());
-        return true;
+    /**
+     * A service's refusal is final, or a delayed attempt could take effect after its caller has seen the refusal. The
+     * library's own refusals are not: they say that no service has judged the command, as before an upgrade.
+     */
+    private static boolean isFinal(Reply reply, Invocation call) {
+        boolean isJudged = reply.status() >= Status.FIRST_SERVICE_CODE
+                || reply.is(CoreStatus.REFUSED)
+                || reply.is(CoreStatus.SERVICE_FAILED);
+        return reply.effective() || (isJudged && !call.context().isTemporary(reply));
     }
 }

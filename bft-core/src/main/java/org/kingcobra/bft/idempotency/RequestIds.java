@@ -1,8 +1,9 @@
 package org.kingcobra.bft.idempotency;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Answer;
@@ -13,19 +14,19 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
-import org.kingcobra.bft.idempotency.IdempotencyService.RecordRefusal;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 
 /**
  * Calls a typed command under an id of the caller's choice. Any instance of the key may repeat the call, also after a
- * crash. The command takes effect at most once, and every repeat gets the first answer or refusal.
+ * crash. The command takes effect at most once, and every repeat gets the first answer or refusal. Only a refusal that
+ * means "not yet" leaves the id open, so that a repeat is judged anew.
  *
  * <pre>{@code
  * Hold hold = RequestIds.call(client, "order-17", new Reserve("tea", 3, ofMinutes(1)));
  * }</pre>
  *
- * <p>The group must mount {@link IdempotencyService}. It remembers a key's newest {@value IdempotencyService#IDS_PER_KEY}
- * ids, and an older id counts as new.
+ * <p>The group must mount {@link IdempotencyService}. An id holds for that mount's retention, by default ten minutes. After
+ * that it may count as new.
  */
 public final class RequestIds {
     private RequestIds() {}
@@ -35,35 +36,59 @@ public final class RequestIds {
      *
      * @param id 1 to 128 printable ASCII characters without spaces
      * @throws org.kingcobra.bft.RefusedException with the service's reason, or with an {@link IdempotencyStatus}
-     * @throws ResultForgottenException for a repeat whose first answer had more than {@value IdempotencyService#OUTCOME_BYTES_MAX} bytes
      */
     public static <R> R call(Client client, String id, Command<R> command) {
         return NamedRequest.answer(command, execute(client, id, NamedRequest.TAG, NamedRequest.payloadOf(command)))
                 .orThrow();
     }
 
-    /**
-     * As {@link #call}, for a command as {@link Client#execute(int, ByteString)} takes it. A refusal is returned, not thrown.
-     *
-     * @throws ResultForgottenException as {@link #call} does
-     */
+    /** As {@link #call}, for a command as {@link Client#execute(int, ByteString)} takes it. A refusal is returned, not thrown. */
     public static Reply execute(Client client, String id, int service, ByteString payload) {
-        ExecuteOnce attempt = attempt(id, service, payload);
-        Reply first = executeUntilKnown(client, NamedRequest.payloadOf(attempt));
-        Reply last = refusalToRecord(attempt, first)
-                .map(record -> executeUntilKnown(client, record))
-                .orElse(first);
-        return outcome(attempt, last);
+        return execute(client, new ExecuteOnce(id, service, payload)).reply();
     }
+
+    /**
+     * As {@link #execute(Client, String, int, ByteString)}, and also says whether the reply is final. If the group refuses
+     * the attempt itself, such as for an id of another command, the outcome is not final and names neither batch nor time.
+     */
+    public static Outcome execute(Client client, ExecuteOnce attempt) {
+        return outcome(attempt, executeUntilKnown(client, NamedRequest.payloadOf(attempt)));
+    }
+
+    /**
+     * As {@link #execute(Client, ExecuteOnce)}, for a sender whose payload depends on the state, such as on the coins that
+     * it still has. If the id belongs to an earlier command whose note begins alike, this repeats that command.
+     *
+     * @param intent the beginning of the note, which is equal in all attempts of one request
+     * @throws IllegalArgumentException unless the note begins with an intent that is not empty
+     */
+    public static Attempted executeOrRepeat(Client client, ExecuteOnce attempt, String intent) {
+        checkArgument(
+                !intent.isEmpty() && attempt.note().startsWith(intent), "expected a note that begins with the intent");
+        Outcome outcome = execute(client, attempt);
+        if (!outcome.reply().is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
+            return new Attempted(attempt, outcome);
+        }
+        Recall recall = new Recall(attempt.id());
+        return NamedRequest.answer(recall, executeUntilKnown(client, NamedRequest.payloadOf(recall)))
+                .value()
+                .orElse(Optional.empty())
+                .filter(first -> first.note().startsWith(intent))
+                // With the earliest time, the repeat is refused if the id expires just now.
+                .map(first -> new ExecuteOnce(first.id(), first.service(), first.payload(), first.note(), 1))
+                .map(first -> new Attempted(first, execute(client, first)))
+                .orElse(new Attempted(attempt, outcome));
+    }
+
+    /** An outcome, and the command to which it belongs. */
+    public record Attempted(ExecuteOnce command, Outcome outcome) {}
 
     /** As {@link #call}, without waiting. A refusal is an {@link Answer} too. */
     public static <R> CompletableFuture<Answer<R>> submit(Client client, String id, Command<R> command) {
-        ExecuteOnce attempt = attempt(id, NamedRequest.TAG, NamedRequest.payloadOf(command));
+        ExecuteOnce attempt = new ExecuteOnce(id, NamedRequest.TAG, NamedRequest.payloadOf(command));
         return submitUntilKnown(client, NamedRequest.payloadOf(attempt))
-                .thenCompose(first -> refusalToRecord(attempt, first)
-                        .map(record -> submitUntilKnown(client, record))
-                        .orElse(CompletableFuture.completedFuture(first)))
-                .thenApply(last -> NamedRequest.answer(command, outcome(attempt, last)));
+                .thenApply(reply ->
+                        NamedRequest.answer(command, outcome(attempt, reply).reply()));
     }
 
     /** If the reply to an attempt is forgotten, its effect says nothing about the command within it. A repeat gets the outcome. */
@@ -83,37 +108,7 @@ public final class RequestIds {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    private static ExecuteOnce attempt(String id, int service, ByteString payload) {
-        return new ExecuteOnce(new IdempotencyKey(id, Digest.of(payload), 0), "", service, payload);
-    }
-
-    /**
-     * A refusal is recorded before the caller sees it. Otherwise a delayed attempt of another instance could still take
-     * effect. A listener's refusal or an exception undoes the whole command, so the record needs a command of its own.
-     */
-    private static Optional<ByteString> refusalToRecord(ExecuteOnce attempt, Reply reply) {
-        Optional<Outcome> outcome = NamedRequest.answer(attempt, reply).value();
-        boolean isFinal = outcome.map(Outcome::isRecorded)
-                .orElseGet(() -> Arrays.stream(IdempotencyStatus.values()).anyMatch(reply::is));
-        return isFinal
-                ? Optional.empty()
-                : Optional.of(NamedRequest.payloadOf(new RecordRefusal(
-                        attempt.key(), "", cut(outcome.map(Outcome::reply).orElse(reply)))));
-    }
-
-    /** The name of a refusal comes first in its text, so only the end of a long explanation is lost. */
-    private static Reply cut(Reply refusal) {
-        int bytes = Math.min(refusal.result().size(), IdempotencyService.OUTCOME_BYTES_MAX);
-        return new Reply(refusal.effective(), refusal.status(), refusal.result().substring(0, bytes));
-    }
-
-    /** Both commands of the service answer with an outcome. */
-    private static Reply outcome(ExecuteOnce attempt, Reply reply) {
-        Optional<Outcome> outcome = NamedRequest.answer(attempt, reply).value();
-        if (outcome.isPresent() && outcome.get().isResultDropped()) {
-            throw new ResultForgottenException(
-                    outcome.get().operation(), outcome.get().reply().effective());
-        }
-        return outcome.map(Outcome::reply).orElse(reply);
+    private static Outcome outcome(ExecuteOnce attempt, Reply reply) {
+        return NamedRequest.answer(attempt, reply).value().orElse(new Outcome(reply, false, 0, 0));
     }
 }

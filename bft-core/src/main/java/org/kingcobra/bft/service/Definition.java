@@ -195,6 +195,16 @@ public final class Definition {
     }
 
     /**
+     * Declares the reasons for refusing that only mean "not yet", such as a full queue. A request id does not keep such a
+     * refusal, so a repeat under the same id is judged anew. Every other refusal of the service is final for its id.
+     */
+    public void temporaryRefusals(Enum<?>... reasons) {
+        for (Enum<?> reason : reasons) {
+            service.declareTemporary(reason, since);
+        }
+    }
+
+    /**
      * Sets how many bytes the service's maps and timers may take, instead of {@link #DEFAULT_CAPACITY_BYTES}. An entry
      * counts as its encoding and about 200 bytes, and is charged to the client that created or last enlarged it. A
      * client may hold as much as remains free, so one client alone can take half. Beyond that, its commands are refused

@@ -60,9 +60,12 @@ public final class Invocation {
         return command.agreedTimeMicros();
     }
 
-    /** A number from 1 that this service has not used before. A command that is undone gives its numbers back. */
+    /**
+     * A number from 1 that this service has not used before. A command that is undone gives its numbers back. After a recovery
+     * the numbers continue above {@link Context#idFloor}, so they do not fit into an {@code int}.
+     */
     public long nextId() {
-        return service.nextId();
+        return service.nextId(context.idFloor());
     }
 
     /**
@@ -101,7 +104,7 @@ public final class Invocation {
 
     /** A time in the past counts as now. Otherwise a client could put its timers before all others, again and again. */
     private TimerId set(long dueMicros, Object value) {
-        return service.timers().set(Math.max(nowMicros(), dueMicros), value, client());
+        return service.timers().set(Math.max(nowMicros(), dueMicros), value, client(), context.idFloor());
     }
 
     private static long micros(Duration duration) {

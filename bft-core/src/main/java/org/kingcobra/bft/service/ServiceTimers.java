@@ -41,12 +41,12 @@ final class ServiceTimers {
         lastNumber = state.space().cell("$timer", Codec.LONG, 0L);
     }
 
-    TimerId set(long dueMicros, Object value, ClientId client) {
+    TimerId set(long dueMicros, Object value, ClientId client, long numberFloor) {
         RecordCodec<Object> codec = RecordCodec.ofValue(value);
         if (!service.hasTimerInForce(codec.name())) {
             return new TimerId(0, 0);
         }
-        TimerId id = new TimerId(dueMicros, lastNumber.get() + 1);
+        TimerId id = new TimerId(dueMicros, Math.max(lastNumber.get(), numberFloor) + 1);
         pending.put(id, new Pending(client, codec.name(), service.state().encode(codec, value), 0));
         lastNumber.set(id.number());
         return id;

@@ -57,6 +57,8 @@ final class TypedService implements Dispatcher {
 
     private record Listener(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {}
 
+    private record TemporaryRefusal(Enum<?> reason, int since) {}
+
     private final ServiceState state;
     private final ServiceTimers timers;
     private final ReplicatedCell<Long> lastId;
@@ -68,6 +70,7 @@ final class TypedService implements Dispatcher {
     /** The events that clients can follow. These are the declared ones, with the cases in place of a sealed interface. */
     private final List<Declaration> offeredEvents = new ArrayList<>();
 
+    private final List<TemporaryRefusal> temporaryRefusals = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>();
     private final List<LeasedMap<?, ?>> leasedMaps = new ArrayList<>();
     private final Object implementation;
@@ -118,6 +121,17 @@ final class TypedService implements Dispatcher {
     void listen(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {
         checkDefining();
         listeners.add(new Listener(type, since, consumer));
+    }
+
+    void declareTemporary(Enum<?> reason, int since) {
+        hasVersion(since);
+        temporaryRefusals.add(new TemporaryRefusal(reason, since));
+    }
+
+    @Override
+    public boolean isTemporary(Reply refusal) {
+        return temporaryRefusals.stream()
+                .anyMatch(each -> each.since() <= state.version() && refusal.is(each.reason()));
     }
 
     /** The query is the library's own, so it is not among the {@link #declarations()} and not in the described schema. */
@@ -174,8 +188,8 @@ final class TypedService implements Dispatcher {
         return newestVersion;
     }
 
-    long nextId() {
-        lastId.set(lastId.get() + 1);
+    long nextId(long floor) {
+        lastId.set(Math.max(lastId.get(), floor) + 1);
         return lastId.get();
     }
 
@@ -207,6 +221,8 @@ final class TypedService implements Dispatcher {
                 .forEach(each -> each.versions()
                         .forEach(version ->
                                 schema.add(new Fingerprint(each.label(), version, each.fingerprint(version)))));
+        temporaryRefusals.forEach(
+                each -> schema.add(new Fingerprint("temporary " + each.reason().name(), each.since(), 0)));
         if (eventLog != null) {
             schema.addAll(eventLog.fingerprints());
         }

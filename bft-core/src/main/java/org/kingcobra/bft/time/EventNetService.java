@@ -78,6 +78,8 @@ public final class EventNetService {
         nets = service.leasedMap("nets", NetId.class, CreateNet.class, PLACES, (net, call) -> erase(net.key(), call));
         events = service.map("events", EventKey.class, ByteString.class);
         keptBytes = service.map("events.bytes", ProcessKey.class, Long.class);
+        service.temporaryRefusals(
+                EventNetStatus.EVENT_UNKNOWN, EventNetStatus.NET_QUOTA_EXHAUSTED, EventNetStatus.TOO_MANY_NETS);
         service.command(CreateNet.class, this::create);
         service.command(AppendEvent.class, this::append);
         service.action(DeleteNet.class, this::delete);

@@ -2,158 +2,222 @@ package org.kingcobra.bft.idempotency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.Command;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
-import org.kingcobra.bft.idempotency.IdempotencyService.PermitIds;
-import org.kingcobra.bft.idempotency.IdempotencyService.RecordRefusal;
-import org.kingcobra.bft.idempotency.IdempotencyService.RevokeIds;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
+import org.kingcobra.bft.idempotency.IdempotencyService.Withdraw;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class IdempotencyServiceTest {
-    private static final Identity AUTHORITY = ServiceHarness.identity("authority");
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity BOB = ServiceHarness.identity("bob");
+    private static final Duration RETENTION = IdempotencyService.DEFAULT_RETENTION;
+    private static final Duration STEP = Duration.ofSeconds(10);
+    private static final long BUDGET_BYTES = 30_000;
 
-    private ServiceHarness group = group(2);
+    /** It counts, and appends the payload to its answer. */
+    private static final Mount COUNTER = new Mount(1, "counter", space -> {
+        ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
+        return (command, context) -> {
+            count.set(count.get() + 1);
+            return Reply.done(count.get() + command.payload().toStringUtf8());
+        };
+    });
 
-    /** A counter that appends the payload to its answer, and refuses "no" after counting it. */
-    private static ServiceHarness group(int ids) {
-        Mount counter = new Mount(1, "counter", space -> {
-            ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
-            return (command, context) -> {
-                count.set(count.get() + 1);
-                String text = command.payload().toStringUtf8();
-                return text.equals("no") ? Reply.malformed("no") : Reply.done(count.get() + text);
-            };
-        });
-        return ServiceHarness.with(counter, IdempotencyService.mount(AUTHORITY.id(), List.of(ALICE.id()), ids));
+    private ServiceHarness group = ServiceHarness.with(COUNTER, IdempotencyService.mount(RETENTION, BUDGET_BYTES));
+    private int others;
+
+    private static ExecuteOnce count(String id, String text) {
+        return new ExecuteOnce(id, 1, ByteString.copyFromUtf8(text));
     }
 
-    private static IdempotencyKey key(String id) {
-        return new IdempotencyKey(id, Digest.ZERO, 0);
+    private Outcome send(Identity signer, ExecuteOnce command) {
+        return RequestIds.execute(group.client(signer), command);
     }
 
-    private <R> Answer<R> send(Identity signer, Command<R> command) {
-        return group.client(signer).submit(command).join();
+    private String counted(String id) {
+        return send(ALICE, count(id, "")).reply().orThrow().text();
     }
 
-    private Answer<Outcome> count(Identity signer, IdempotencyKey key, String text) {
-        return send(signer, new ExecuteOnce(key, "note", 1, ByteString.copyFromUtf8(text)));
-    }
-
-    private String counted(IdempotencyKey key) {
-        return count(ALICE, key, "").orThrow().reply().text();
-    }
-
-    private static RecordRefusal refusal(String id, String note) {
-        return new RecordRefusal(key(id), note, Reply.refused(CoreStatus.REFUSED));
-    }
-
-    private static void assertRefused(IdempotencyStatus reason, Answer<?> answer) {
-        assertEquals(reason.name(), answer.status().name());
-    }
-
-    @Test
-    void aRepeatedIdGetsTheFirstOutcomeAlsoAfterAStateTransfer() {
-        Outcome first = count(ALICE, key("a"), "").orThrow();
-        group = group.restoredCopy();
-        assertEquals(first.reply(), count(ALICE, key("a"), "x").orThrow().reply());
-        assertEquals("note", send(ALICE, refusal("a", "late")).orThrow().note());
-        assertRefused(
-                IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST,
-                count(ALICE, new IdempotencyKey("a", Digest.of(ByteString.EMPTY), 0), ""));
-        assertEquals("2", counted(key("b")));
-    }
-
-    @Test
-    void aRefusalLeavesNoTraceUntilItIsRecorded() {
-        assertFalse(count(ALICE, key("a"), "no").orThrow().isRecorded());
-        assertEquals("why", send(ALICE, refusal("a", "why")).orThrow().note());
-        assertEquals("why", count(ALICE, key("a"), "").orThrow().note());
-        assertEquals("1", counted(key("b")));
-    }
-
-    @Test
-    void aLongResultIsReturnedOnceAndNotKept() {
-        Outcome first = count(ALICE, key("a"), "x".repeat(300)).orThrow();
-        assertEquals(301, first.reply().result().size());
-        Outcome repeat = count(ALICE, key("a"), "").orThrow();
-        assertEquals(new Outcome(repeat.operation(), "note", Reply.DONE, true, true), repeat);
-    }
-
-    @Test
-    void aForgottenIdWithItsTimeNeverExecutesAgain() {
-        group.advanceTo(1_000);
-        List.of("a", "b", "c").forEach(id -> counted(key(id)));
-        assertEquals("2", counted(key("b")));
-        assertRefused(IdempotencyStatus.ID_TOO_OLD, count(ALICE, new IdempotencyKey("a", Digest.ZERO, 1_000), ""));
-        assertEquals("4", counted(new IdempotencyKey("d", Digest.ZERO, 1_001)));
-    }
-
-    @Test
-    void onlyPermittedKeysHaveIdsAndEachHasItsOwn() {
-        counted(key("a"));
-        assertRefused(IdempotencyStatus.IDS_NOT_PERMITTED, count(BOB, key("a"), ""));
-        assertRefused(IdempotencyStatus.NOT_THE_ID_AUTHORITY, send(BOB, new PermitIds(BOB.id())));
-        send(AUTHORITY, new PermitIds(BOB.id())).orThrow();
-        List.of("a", "b", "c").forEach(id -> count(BOB, key(id), "").orThrow());
-        assertEquals("1", counted(key("a")));
-        assertEquals("5", counted(key("b")));
-        for (int i = 2; i < IdempotencyService.KEYS_MAX; i++) {
-            send(AUTHORITY, new PermitIds(ServiceHarness.identity("key " + i).id()))
-                    .orThrow();
+    /** Sends new ids until one is refused, and returns how many were not. */
+    private int fill(Identity signer) {
+        for (int added = 0; added < 1_000; added++) {
+            Outcome outcome = send(signer, count("other-" + others++, ""));
+            if (!outcome.isFinal()) {
+                assertRefused(IdempotencyStatus.NO_ROOM_FOR_IDS, outcome);
+                return added;
+            }
         }
-        assertRefused(IdempotencyStatus.TOO_MANY_KEYS_WITH_IDS, send(AUTHORITY, new PermitIds(AUTHORITY.id())));
+        throw new AssertionError("the budget has no end");
     }
 
-    @Test
-    void aLongHistoryCanBeRevokedAndItsIdsStayDead() {
-        group = group(IdempotencyService.IDS_PER_KEY);
-        group.advanceTo(1_000);
-        for (int from = 0; from < 2_560; from += 512) {
-            List<ByteString> commands = IntStream.range(from, from + 512)
-                    .mapToObj(i -> NamedRequest.payloadOf(refusal("i" + i, "")))
+    private void run(Duration time) {
+        for (long i = 0; i < time.dividedBy(STEP); i++) {
+            group.advance(STEP);
+        }
+    }
+
+    /** Sends a command for each id, and again those that a batch has left out. */
+    private void flood(int ids, String text) {
+        List<ByteString> waiting = new ArrayList<>(IntStream.range(0, ids)
+                .mapToObj(i -> NamedRequest.payloadOf(count("other-" + others++, text)))
+                .toList());
+        while (!waiting.isEmpty()) {
+            List<ByteString> part = waiting.subList(0, Math.min(waiting.size(), 1_024));
+            List<Boolean> areFinal = group.executeTogether(ALICE, NamedRequest.TAG, part).stream()
+                    .takeWhile(reply -> !reply.is(CoreStatus.AHEAD))
+                    .map(reply -> NamedRequest.answer(count("any", ""), reply)
+                            .orThrow()
+                            .isFinal())
                     .toList();
-            group.executeTogether(ALICE, NamedRequest.TAG, commands).forEach(Reply::orThrow);
+            assertEquals(Set.of(true), Set.copyOf(areFinal));
+            part.subList(0, areFinal.size()).clear();
         }
-        assertFalse(send(AUTHORITY, new RevokeIds(ALICE.id())).orThrow());
-        assertRefused(IdempotencyStatus.IDS_NOT_PERMITTED, count(ALICE, key("i1"), ""));
-        assertRefused(IdempotencyStatus.HISTORY_PARTLY_DELETED, send(AUTHORITY, new PermitIds(ALICE.id())));
-        assertTrue(send(AUTHORITY, new RevokeIds(ALICE.id())).orThrow());
-        send(AUTHORITY, new PermitIds(ALICE.id())).orThrow();
-        assertRefused(IdempotencyStatus.ID_TOO_OLD, count(ALICE, new IdempotencyKey("i1", Digest.ZERO, 1_000), ""));
+    }
+
+    private static void assertRefused(Enum<?> reason, Outcome outcome) {
+        assertEquals(reason.name(), outcome.reply().statusName());
+        assertFalse(outcome.reply().effective());
+    }
+
+    @Test
+    void aRepeatGetsTheFirstOutcomeWithItsBatchAndTimeAlsoAfterAStateTransfer() {
+        group.advanceTo(1_000);
+        Outcome first = send(ALICE, count("a", "x"));
+        assertEquals(new Outcome(Reply.done("1x"), true, group.sequence(), 1_000), first);
+        group.advanceTo(2_000);
+        group = group.restoredCopy();
+        assertEquals(first, send(ALICE, count("a", "x")));
+        assertEquals("2", counted("b"));
+    }
+
+    @Test
+    void anOutcomeBelongsToTheServiceThePayloadAndTheNoteThatRan() {
+        counted("a");
+        for (ExecuteOnce other : List.of(
+                count("a", "x"),
+                new ExecuteOnce("a", 2, ByteString.EMPTY),
+                new ExecuteOnce("a", NamedRequest.TAG, NamedRequest.payloadOf(new Withdraw())),
+                new ExecuteOnce("a", 1, ByteString.EMPTY, "a note", 0))) {
+            assertRefused(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST, send(ALICE, other));
+        }
+    }
+
+    @Test
+    void everyKeyHasIdsOfItsOwn() {
+        ExecuteOnce noted = new ExecuteOnce("a", 1, ByteString.EMPTY, "a note", 0);
+        assertEquals("1", send(ALICE, noted).reply().text());
+        assertEquals(Optional.of(noted), group.client(ALICE).call(new Recall("a")));
+        assertEquals(Optional.empty(), group.client(BOB).call(new Recall("a")));
+        assertEquals("2", send(BOB, noted).reply().text());
+    }
+
+    @Test
+    void anIdOutlastsAnyNumberOfOthers() {
+        group = ServiceHarness.with(COUNTER, IdempotencyService.mount());
+        counted("a");
+        flood(17_000, "");
+        assertEquals("1", counted("a"));
+    }
+
+    /** A sixteenth of the default budget meets a sixteenth of 1,500 commands a second, with answers of 48 bytes. */
+    @Test
+    @Tag("full")
+    void oneKeySustainsTheFullRateOfAGroupAndNoIdIsDroppedEarly() {
+        group = ServiceHarness.with(COUNTER, IdempotencyService.mount(RETENTION, (512L << 20) / 16));
+        String text = "x".repeat(43);
+        List<Outcome> firsts = new ArrayList<>();
+        for (int step = 0; step < 90; step++) {
+            firsts.add(send(ALICE, count("step-" + step, text)));
+            flood(1_500 * 10 / 16, text);
+            int oldest = Math.max(0, step - 60);
+            assertEquals(firsts.get(oldest), send(ALICE, count("step-" + oldest, text)));
+            group.advance(STEP);
+        }
+        assertNotEquals(firsts.get(0), send(ALICE, count("step-0", text)));
+    }
+
+    @Test
+    void aFullShareRefusesNewIdsUntilOldOnesHaveExpired() {
+        counted("a");
+        int added = fill(ALICE);
+        run(RETENTION);
+        assertRefused(IdempotencyStatus.NO_ROOM_FOR_IDS, send(ALICE, count("b", "")));
+        assertEquals("1", counted("a"));
+
+        run(STEP.multipliedBy(2));
+        assertEquals(String.valueOf(added + 2), counted("b"));
+        assertEquals(added, fill(ALICE), 8);
+    }
+
+    @Test
+    void aGreedyKeyLeavesRoomForOthers() {
+        int first = fill(ALICE);
+        assertEquals(first / 3.0, fill(BOB), 2);
+    }
+
+    /** The callers whose answers an outage has swallowed repeat their commands when it ends. */
+    @Test
+    void aLeapOfAgreedTimeExpiresNoId() {
+        fill(ALICE);
+        group.advanceTo(group.agreedTimeMicros() + Duration.ofDays(30).toNanos() / 1_000);
+        run(RETENTION);
+        assertEquals(0, fill(ALICE));
+        assertEquals("1", counted("other-0"));
+    }
+
+    @Test
+    void aFewIdsAreKeptBeyondTheirTime() {
+        counted("a");
+        run(RETENTION.multipliedBy(2));
+        counted("b");
+        assertEquals("1", counted("a"));
+    }
+
+    @Test
+    void anExpiredIdWithItsTimeNeverExecutesAgain() {
+        group.advanceTo(1_000);
+        counted("a");
+        fill(ALICE);
+        run(RETENTION.multipliedBy(2));
+        counted("b");
+        assertRefused(IdempotencyStatus.ID_TOO_OLD, send(ALICE, new ExecuteOnce("a", 1, ByteString.EMPTY, "", 1_000)));
+        assertTrue(send(ALICE, new ExecuteOnce("c", 1, ByteString.EMPTY, "", group.agreedTimeMicros()))
+                .isFinal());
     }
 
     /** A state machine cannot be undone, so the end of a batch's work must never fall between a command and its record. */
     @Test
-    void aStateMachineIsNotRunWithoutWorkLeftForTheRecord() {
+    void theEndOfABatchSeparatesNoStateMachineFromItsRecord() {
         AtomicInteger runs = new AtomicInteger();
-        group = ServiceHarness.with(
-                new Mount(1, "unjournaled", space -> (command, context) -> {
-                    runs.incrementAndGet();
-                    return Reply.DONE;
-                }),
-                IdempotencyService.mount(AUTHORITY.id(), List.of(ALICE.id())));
+        group = unjournaled((command, context) -> Reply.done("run " + runs.incrementAndGet()));
         List<ByteString> commands = IntStream.range(0, 4_096)
-                .mapToObj(i -> NamedRequest.payloadOf(new ExecuteOnce(key("i" + i), "", 1, ByteString.EMPTY)))
+                .mapToObj(i -> NamedRequest.payloadOf(count("i" + i, "")))
                 .toList();
         long done = group.executeTogether(ALICE, NamedRequest.TAG, commands).stream()
                 .filter(Reply::isDone)
@@ -163,16 +227,41 @@ class IdempotencyServiceTest {
         assertEquals(done, runs.get());
     }
 
+    @ParameterizedTest
+    @CsvSource({"throws, SERVICE_FAILED", "answers too much, RESULT_TOO_LARGE"})
+    void aStateMachineThatFailsRunsOnce(String how, CoreStatus status) {
+        AtomicInteger runs = new AtomicInteger();
+        group = unjournaled((command, context) -> {
+            runs.incrementAndGet();
+            if (how.equals("throws")) {
+                throw new IllegalStateException("a bug");
+            }
+            return Reply.done("x".repeat(Limits.RESULT_BYTES_MAX));
+        });
+        Outcome first = send(ALICE, count("a", ""));
+        assertTrue(first.reply().effective() && first.reply().is(status), first::toString);
+        assertEquals(first, send(ALICE, count("a", "")));
+        assertEquals(1, runs.get());
+    }
+
+    private static ServiceHarness unjournaled(Service service) {
+        Mount mount = new Mount(1, "unjournaled", space -> {
+            space.whole("state", () -> ByteString.EMPTY, state -> {});
+            return service;
+        });
+        return ServiceHarness.with(mount, IdempotencyService.mount()).expectingFailures();
+    }
+
     @Test
     void nestedAndMalformedCommandsAreRefused() {
-        ExecuteOnce nested = new ExecuteOnce(key("a"), "", NamedRequest.TAG, NamedRequest.payloadOf(refusal("a", "")));
-        assertEquals("NESTED_ID", send(ALICE, nested).orThrow().reply().statusName());
+        ExecuteOnce nested = new ExecuteOnce("a", NamedRequest.TAG, NamedRequest.payloadOf(count("a", "")));
+        assertRefused(IdempotencyStatus.NESTED_ID, send(ALICE, nested));
         for (ByteString bad : List.of(ByteString.EMPTY, ByteString.copyFromUtf8("?"))) {
             ByteString payload = new NamedRequest("idempotency.ExecuteOnce", bad).encode();
             assertEquals(
                     "MALFORMED_COMMAND",
                     group.execute(ALICE, NamedRequest.TAG, payload).statusName());
         }
-        assertThrows(IllegalArgumentException.class, () -> refusal("a", "x".repeat(257)));
+        assertThrows(IllegalArgumentException.class, () -> IdempotencyService.mount(Duration.ZERO));
     }
 }

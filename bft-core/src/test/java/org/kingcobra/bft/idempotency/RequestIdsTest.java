@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RefusedException;
@@ -30,20 +31,27 @@ class RequestIdsTest {
 
     record Count(String suffix) implements Command<String> {}
 
+    record Later() implements Command<Long> {}
+
     record Counted(long count, String suffix) {}
 
     enum Refusal {
         BY_HANDLER,
-        BY_LISTENER
+        BY_LISTENER,
+        BUSY
     }
 
     /** It counts. Its first count fails in the way that the suffix names. */
     static final class Counter {
         Counter(Definition service) {
             ServiceCell<Long> count = service.cell("count", Long.class, 0L);
+            service.temporaryRefusals(Refusal.BUSY);
+            service.since(2).command(Later.class, (command, call) -> count.get());
             service.command(Count.class, (command, call) -> {
                 long counted = count.update(old -> old + 1);
                 call.require(counted > 1 || !command.suffix().equals("handler"), Refusal.BY_HANDLER, "x".repeat(300));
+                call.require(counted > 1 || !command.suffix().equals("busy"), Refusal.BUSY);
+                call.require(counted > 1 || !command.suffix().equals("full"), CoreStatus.STORAGE_QUOTA_EXHAUSTED);
                 if (counted == 1 && command.suffix().equals("exception")) {
                     throw new IllegalStateException("a bug");
                 }
@@ -57,8 +65,7 @@ class RequestIdsTest {
         }
     }
 
-    private final ServiceHarness group = ServiceHarness.with(
-                    IdempotencyService.mount(ALICE, List.of(ALICE)), Services.mount(Counter::new))
+    private final ServiceHarness group = ServiceHarness.with(IdempotencyService.mount(), Services.mount(Counter::new))
             .expectingFailures();
     private final Client alice = group.client("alice");
 
@@ -83,6 +90,7 @@ class RequestIdsTest {
                 assertThrows(RefusedException.class, () -> RequestIds.call(alice, "b", command))
                         .status()
                         .name());
+        assertEquals(List.of(), group.events());
         assertEquals("1", alice.call(new Count("")));
 
         assertEquals(
@@ -116,21 +124,38 @@ class RequestIdsTest {
     }
 
     @Test
-    void anIdBelongsToOneCommandOfOnePermittedKey() {
+    void anIdBelongsToOneCommand() {
         RequestIds.call(alice, "a", new Count(""));
         assertTrue(RequestIds.submit(alice, "a", new Count("other"))
                 .join()
                 .is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST));
-        assertTrue(RequestIds.submit(group.client("bob"), "a", new Count(""))
-                .join()
-                .is(IdempotencyStatus.IDS_NOT_PERMITTED));
     }
 
     @Test
-    void aRepeatWithALongAnswerLearnsThatTheCommandTookEffect() {
-        Count command = new Count("x".repeat(300));
-        assertEquals(301, RequestIds.call(alice, "a", command).length());
-        assertTrue(assertThrows(ResultForgottenException.class, () -> RequestIds.call(alice, "a", command))
-                .effective());
+    void aRepeatGetsALongAnswer() {
+        Count command = new Count("x".repeat(500_000));
+        assertEquals("1" + command.suffix(), RequestIds.call(alice, "a", command));
+        assertEquals("1" + command.suffix(), RequestIds.call(alice, "a", command));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"busy, BUSY", "full, STORAGE_QUOTA_EXHAUSTED"})
+    void aRefusalThatMeansNotYetLeavesTheIdOpen(String how, String reason) {
+        Count command = new Count(how);
+        assertEquals(
+                reason, RequestIds.submit(alice, "a", command).join().status().name());
+        alice.call(new Count(""));
+
+        assertEquals("2" + how, RequestIds.call(alice, "a", command));
+        assertEquals("2" + how, RequestIds.call(alice, "a", command));
+    }
+
+    @Test
+    void aCommandOfALaterVersionRunsUnderItsIdAfterTheUpgrade() {
+        int tag = Services.mount(Counter::new).tag();
+        group.switchTo(tag, 1);
+        assertTrue(RequestIds.submit(alice, "a", new Later()).join().is(CoreStatus.UNKNOWN_REQUEST));
+        group.switchTo(tag, 2);
+        assertEquals(0, RequestIds.call(alice, "a", new Later()));
     }
 }

@@ -51,6 +51,11 @@ public final class FusionService {
 
     private FusionService(Definition service) {
         service.capacity(FusionLimits.CAPACITY_BYTES);
+        service.temporaryRefusals(
+                FusionStatus.TOO_MANY_CHANNELS,
+                FusionStatus.NO_PLACE_FOR_A_CHANNEL,
+                FusionStatus.ROUND_TOO_FAR_AHEAD,
+                FusionStatus.NOTHING_TO_COMPARE);
         state = new FusionState(service);
         Channels channels = new Channels(state);
         Readings readings = new Readings(state);

@@ -53,9 +53,9 @@ public final class StandardServices {
     private static final String BOND = "bond";
     private static final String FEE_PER_SEAT = "feePerSeat";
     private static final String RESPONSE_SECONDS = "responseSeconds";
-    private static final String KEYS_WITH_IDS = "keysWithRequestIds";
+    private static final String REQUEST_ID_SECONDS = IdempotencyService.RETENTION_SETTING;
     private static final List<String> SETTINGS =
-            List.of(AUTHORITY, MINT, SUPPLY_CAP, ROLL, BOND, FEE_PER_SEAT, RESPONSE_SECONDS, KEYS_WITH_IDS);
+            List.of(AUTHORITY, MINT, SUPPLY_CAP, ROLL, BOND, FEE_PER_SEAT, RESPONSE_SECONDS, REQUEST_ID_SECONDS);
 
     private StandardServices() {}
 
@@ -72,12 +72,7 @@ public final class StandardServices {
                 .put(BOND, Long.toString(court.bond()))
                 .put(FEE_PER_SEAT, Long.toString(court.feePerSeat()))
                 .put(RESPONSE_SECONDS, Long.toString(court.responseTime().toSeconds()))
-                .put(
-                        KEYS_WITH_IDS,
-                        CLIENTS.stream()
-                                .filter(name -> !ARBITERS.contains(name))
-                                .map(key)
-                                .collect(Collectors.joining(" ")))
+                .put(REQUEST_ID_SECONDS, Long.toString(IdempotencyService.DEFAULT_RETENTION.toSeconds()))
                 .buildOrThrow();
     }
 
@@ -141,17 +136,16 @@ public final class StandardServices {
         }
     }
 
-    /** Adds request ids to a lone {@code StateMachine}, if the settings name keys for them. A gateway needs them. */
+    /** Adds request ids to a lone {@code StateMachine}, if the settings name their retention. A gateway needs them. */
     public static List<Mount> withRequestIds(List<Mount> own, Map<String, String> settings) throws UsageException {
         boolean isStateMachine = own.size() == 1 && own.get(0).name().equals("state-machine");
-        return isStateMachine && settings.containsKey(AUTHORITY) && settings.containsKey(KEYS_WITH_IDS)
+        return isStateMachine && settings.containsKey(REQUEST_ID_SECONDS)
                 ? List.of(own.get(0), requestIds(settings))
                 : own;
     }
 
     private static Mount requestIds(Map<String, String> settings) throws UsageException {
-        ClientId authority = setting(settings, AUTHORITY, StandardServices::key);
-        return setting(settings, KEYS_WITH_IDS, text -> IdempotencyService.mount(authority, keys(text)));
+        return setting(settings, REQUEST_ID_SECONDS, unused -> IdempotencyService.mount(settings));
     }
 
     private static <T> T setting(Map<String, String> settings, String name, Function<String, T> parser)

@@ -55,6 +55,10 @@ public final class StockExchange {
         OrderBook book = new OrderBook(service.space());
         clearing = new ClearingHouse(service, book, terms);
 
+        service.temporaryRefusals(
+                ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET,
+                ExchangeStatus.TOO_MANY_OPEN_ORDERS,
+                ExchangeStatus.BOOK_IS_FULL);
         Definition charged = service.guardedBy(call -> service.spend(COMMAND_STEPS));
         charged.action(ListStock.class, this::list);
         charged.guardedBy(call ->

@@ -48,7 +48,9 @@ final class HttpProblem extends Exception {
             return HttpResponseStatus.OK;
         } else if (reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
             return HttpResponseStatus.UNPROCESSABLE_ENTITY;
-        } else if (reply.is(IdempotencyStatus.IDS_NOT_PERMITTED) || reply.is(CoreStatus.CLIENT_NOT_PERMITTED)) {
+        } else if (reply.is(IdempotencyStatus.NO_ROOM_FOR_IDS)) {
+            return HttpResponseStatus.SERVICE_UNAVAILABLE;
+        } else if (reply.is(CoreStatus.CLIENT_NOT_PERMITTED)) {
             return HttpResponseStatus.FORBIDDEN;
         } else if (reply.is(CoreStatus.MALFORMED_COMMAND)) {
             return HttpResponseStatus.BAD_REQUEST;

@@ -171,7 +171,8 @@ final class OpenApi {
             responses.put(
                     "204",
                     ImmutableMap.of(
-                            "description", "The command took effect earlier, and its answer was too long to be kept."));
+                            "description",
+                            "The command took effect, but its answer is lost. An Idempotency-Key prevents that."));
         }
         operation.put("responses", responses);
         return operation;

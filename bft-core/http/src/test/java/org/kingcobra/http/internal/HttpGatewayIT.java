@@ -58,11 +58,8 @@ class HttpGatewayIT {
 
     private final HttpClient http =
             HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
-    private final ReplicaGroup group = Replicas.embedded(
-            4,
-            Services.mount(Shelf::new),
-            Services.mount(Till::new),
-            IdempotencyService.mount(Identities.wellKnown("authority").id(), List.of(GATEWAY.id())));
+    private final ReplicaGroup group =
+            Replicas.embedded(4, Services.mount(Shelf::new), Services.mount(Till::new), IdempotencyService.mount());
     private final Client client = group.client(GATEWAY);
     private final List<HttpListener> listeners = new ArrayList<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
@@ -207,11 +204,11 @@ class HttpGatewayIT {
         assertEquals("400 INVALID_REQUEST", outcome(add(4).header("Idempotency-Key", "two words")));
         assertEquals("200 {'amount':'3'}", outcome(get("/shelf/CountOf?sku=tea")));
 
-        String longText = "x".repeat(2 * IdempotencyService.OUTCOME_BYTES_MAX);
+        String longText = "x".repeat(100_000);
         HttpRequest.Builder echo =
                 post("/shelf/Echo", "{'text':'" + longText + "'}").header("Idempotency-Key", "echo");
         assertEquals("200 '" + longText + "'", outcome(echo));
-        assertEquals("204 ", outcome(echo));
+        assertEquals("200 '" + longText + "'", outcome(echo));
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -41,7 +42,8 @@ public final class Successor {
         // ones.
         long interval = group.rules().checkpointInterval();
         long sequence = (old.sequence() + Limits.LAG_BATCHES + interval) / interval * interval;
-        StateImage state = old.handOver(group.genesis(), GroupRecord.hostRules(group.rules()), sequence);
+        long clockMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        StateImage state = old.handOver(group.genesis(), GroupRecord.hostRules(group.rules()), sequence, clockMicros);
         Digest digest = Snapshot.manifest(state, Snapshot.index(state.pages(), TransferSettings.DEFAULT.chunkBytes()))
                 .digest();
         Membership signers = Membership.first(group.chain(), Ed25519.fastest());

@@ -554,11 +554,12 @@ public final class BatchExecutor {
      *
      * @param rules the new group's limits, with the same page size
      * @param first the sequence of that state, above this executor's
+     * @param clockMicros the time of the recovery, in microseconds since the epoch
      */
-    public StateImage handOver(Genesis successor, ExecutionLimits rules, long first) {
+    public StateImage handOver(Genesis successor, ExecutionLimits rules, long first, long clockMicros) {
         env.journal.work().start(Long.MAX_VALUE);
         CoreState next = new CoreState(successor, env.journal, rules);
-        next.inherit(env.state, Limits.operationMax(sequence));
+        next.inherit(env.state, Limits.operationMax(sequence), clockMicros);
         FrozenState state = new FrozenState(
                 first, Digest.hasher().add(successor.groupId()).add(chainHead).digest());
         next.space.addTo(state);

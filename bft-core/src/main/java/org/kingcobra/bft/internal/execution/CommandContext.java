@@ -7,9 +7,11 @@ import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Context;
@@ -65,6 +67,9 @@ final class CommandContext {
     private static final int PUBLISH_STEPS = 64;
     private static final int PUBLISHED_BYTES_PER_STEP = 32;
 
+    /** The service that has forwarded a command needs the rest of the limit for its own answer. */
+    private static final int FORWARDED_RESULT_BYTES_MAX = Limits.RESULT_BYTES_MAX - 256;
+
     private static final int BROADCAST = -1;
     /** Calls between typed services may form a cycle. This limit ends it before any replica's stack does. */
     private static final int CALL_DEPTH_MAX = 16;
@@ -76,6 +81,9 @@ final class CommandContext {
     private final Ordered command;
     private final List<Emitted> emitted = new ArrayList<>();
     private final List<Publication> publications = new ArrayList<>();
+    /** The positions of the services that have taken part. */
+    private final BitSet entered = new BitSet();
+
     private long publishedBytes;
     private int callDepth;
     private boolean isUndoable = true;
@@ -102,6 +110,7 @@ final class CommandContext {
 
     private Service enter(int position) {
         isUndoable &= services.isJournaled(position);
+        entered.set(position);
         return services.at(position);
     }
 
@@ -109,6 +118,47 @@ final class CommandContext {
     Reply apply(Route route) {
         Reply reply = execute(route, command, OptionalInt.empty());
         return reply.effective() ? deliverEmitted(reply) : reply;
+    }
+
+    /** Runs a forwarded command in this fresh context. It ends as it would by itself, unless the batch lacks the work. */
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
+    private Reply applyForwarded(Route route) {
+        int mark = env.journal().mark();
+        Reply reply;
+        try {
+            reply = apply(route);
+        } catch (Throwable thrown) {
+            stopUnlessCommon(thrown);
+            if (work.isExhausted() && isUndoable) {
+                throw thrown;
+            }
+            env.journal().undoTo(mark);
+            publications.clear();
+            return thrown instanceof RefusedException refusal && isUndoable
+                    ? limited(refusal.reply())
+                    : failed(route, thrown);
+        }
+        reply = limited(reply);
+        if (!reply.effective()) {
+            env.journal().undoTo(mark);
+            publications.clear();
+        }
+        return reply;
+    }
+
+    private Reply limited(Reply reply) {
+        return reply.result().size() <= FORWARDED_RESULT_BYTES_MAX
+                ? reply
+                : new Reply(reply.effective() && !isUndoable, CoreStatus.RESULT_TOO_LARGE.code(), ByteString.EMPTY);
+    }
+
+    private Reply failed(Route route, Throwable thrown) {
+        env.failures().add(new ServiceFailure(services.name(route.position()), toString(), thrown));
+        Reply reply = ServiceFailure.reply(thrown, isUndoable);
+        if (ServiceFailure.isError(reply)) {
+            work.count(Math.max(0, work.stepsLeft()));
+        }
+        return reply;
     }
 
     private Reply execute(Route route, Ordered ordered, OptionalInt caller) {
@@ -242,21 +292,50 @@ final class CommandContext {
 
         @Override
         public Reply call(ByteString request) {
-            return charged(nested(NamedRequest.TAG, request, OptionalInt.of(services.tag(position))));
+            OptionalInt author = OptionalInt.of(services.tag(position));
+            return nested(
+                    NamedRequest.TAG,
+                    request,
+                    (route, inner) -> undoneUnlessEffective(() -> execute(route, inner, author)));
         }
 
         @Override
         public Reply forward(int service, ByteString payload) {
-            return charged(nested(service, payload, OptionalInt.empty()));
+            return nested(service, payload, (route, inner) -> {
+                CommandContext own = new CommandContext(env, inner);
+                own.callDepth = callDepth;
+                Reply reply = own.applyForwarded(route);
+                isUndoable &= own.isUndoable;
+                entered.or(own.entered);
+                publications.addAll(own.publications);
+                return reply;
+            });
+        }
+
+        @Override
+        public boolean isTemporary(Reply refusal) {
+            return entered.stream()
+                    .anyMatch(at -> services.at(at) instanceof Dispatcher typed && typed.isTemporary(refusal));
+        }
+
+        @Override
+        public long heapBytes() {
+            return env.rules().heapBytes();
+        }
+
+        @Override
+        public long idFloor() {
+            return env.state().idFloor.get();
         }
 
         /** The caller may turn a refusal into a success, so the refusal is charged here. */
-        private Reply charged(Reply reply) {
-            work.count(reply.effective() ? 0 : EnvelopeWork.REFUSAL_STEPS);
+        private Reply nested(int service, ByteString payload, BiFunction<Route, Ordered, Reply> run) {
+            Reply reply = routed(service, payload, run);
+            work.count(ServiceFailure.isRefusalOrFailure(reply) ? EnvelopeWork.REFUSAL_STEPS : 0);
             return reply;
         }
 
-        private Reply nested(int service, ByteString payload, OptionalInt author) {
+        private Reply routed(int service, ByteString payload, BiFunction<Route, Ordered, Reply> run) {
             Route route = services.route(service, payload);
             if (route.refusal().isPresent()) {
                 return route.refusal().get();
@@ -273,7 +352,7 @@ final class CommandContext {
             checkState(callDepth < CALL_DEPTH_MAX, "expected calls between services at most %s deep", CALL_DEPTH_MAX);
             callDepth++;
             try {
-                return undoneUnlessEffective(() -> execute(route, inner, author));
+                return run.apply(route, inner);
             } finally {
                 callDepth--;
             }

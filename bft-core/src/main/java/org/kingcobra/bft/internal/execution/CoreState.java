@@ -35,9 +35,14 @@ final class CoreState {
     /** The name of its space. It is part of every state root and snapshot, so it cannot change. */
     static final String NAME = "host";
 
+    private static final String ID_FLOOR = "id-floor";
+    /** More ids than a group gives out in a year at 30,000 a second. */
+    private static final long ID_GAP = 1L << 40;
+
     /** A state holds these collections only once they are used, so an older state can still be restored. */
     private static final ImmutableSet<String> ADDED_LATER = ImmutableSet.<String>builder()
             .addAll(ServiceVersions.COLLECTIONS)
+            .add(ID_FLOOR)
             .add(ReplicaStarts.COLLECTION)
             .addAll(Convictions.COLLECTIONS)
             .addAll(Sanctions.COLLECTIONS)
@@ -46,6 +51,9 @@ final class CoreState {
     final StateSpace space;
     final ReplicatedCell<AgreedTime> time;
     final EventNumbers events;
+    /** See {@link org.kingcobra.bft.Context#idFloor}. */
+    final ReplicatedCell<Long> idFloor;
+
     final ReplicatedCell<Memberships> memberships;
     final ClientTable clients;
     final Configurations configurations;
@@ -65,6 +73,7 @@ final class CoreState {
         int replicaCount = genesis.size().n() + genesis.standbys().size();
         memberships = space.cell("memberships", Memberships.codec(replicaCount), Memberships.first(replicaCount));
         events = new EventNumbers(space);
+        idFloor = space.cell(ID_FLOOR, Codec.LONG, 0L);
         clients = space.add("clients", new ClientTable(genesis.replicas(), rules));
         // Nothing changes in a group without an authority, so its state leaves these collections out.
         StateSpace governed = !genesis.authorityKeys().isEmpty() ? space : new StateSpace(NAME, journal);
@@ -84,8 +93,11 @@ final class CoreState {
      * services' versions. The replicas, their announcements and the clients' results stay behind.
      *
      * @param lastOperation no client of the old group has used a higher number, so none up to it is ever executed here
+     * @param clockMicros the time of the recovery. Ids continue from it, because no service gives out one each microsecond.
+     *     A fixed gap would give the same ids to two groups that are recovered from one backup
      */
-    void inherit(CoreState old, long lastOperation) {
+    void inherit(CoreState old, long lastOperation, long clockMicros) {
+        idFloor.set(clockMicros > old.idFloor.get() ? clockMicros : old.idFloor.get() + ID_GAP);
         time.set(new AgreedTime(time.get().latestMicros(), old.time.get().nowMicros()));
         old.events.topics.view().forEach(events.topics::put);
         events.highestForgotten.set(old.events.highestForgotten.get());

@@ -61,6 +61,11 @@ public record ExecutionLimits(
         return new ExecutionLimits(window, checkpointInterval, (int) clients, remembered, pageBytes);
     }
 
+    /** The heap of one replica from which {@link #withinHeap} has made these limits, as far as its bounds show it. */
+    long heapBytes() {
+        return 8 * rememberedBytesMax;
+    }
+
     /** The most windows of one key. Only a group with a very small table has fewer than the fixed limit. */
     public int instancesMax() {
         return Math.max(INSTANCES_MIN, Math.min(Limits.REMEMBERED_INSTANCES_MAX, clientsMax / 4));

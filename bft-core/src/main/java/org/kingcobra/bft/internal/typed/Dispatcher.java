@@ -34,6 +34,9 @@ public interface Dispatcher extends Service {
     /** Whether the version in force has a command or query of this name. */
     boolean handles(String name);
 
+    /** Whether the version in force has declared that this refusal only means "not yet". */
+    boolean isTemporary(Reply refusal);
+
     /** Adds the commands, queries and events of the version in force. */
     void describe(ApiSchema.Builder schema);
 

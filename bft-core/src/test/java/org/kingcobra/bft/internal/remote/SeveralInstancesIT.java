@@ -29,11 +29,9 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.idempotency.IdempotencyKey;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -64,7 +62,7 @@ class SeveralInstancesIT {
     @Test
     void noCommandExecutesTwiceAndEachRetriedOneExactlyOnce() throws Exception {
         try (LoopbackGroup group = new LoopbackGroup(folder, 4)) {
-            group.mounts.add(IdempotencyService.mount(LoopbackGroup.AUTHORITY.id(), List.of(SHOP.id())));
+            group.mounts.add(IdempotencyService.mount());
             group.start(0, 1, 2, 3);
             group.config.save(folder.resolve(GroupConfig.FILE_NAME));
             List<Process> processes = new ArrayList<>(List.of(start(0, 0), start(1, 0), start(2, 0)));
@@ -196,8 +194,7 @@ class SeveralInstancesIT {
             System.out.println("sent " + command + " ;");
             ByteString line = Chronicle.line(Integer.toString(command));
             CompletableFuture<Reply> reply = hasId(command)
-                    ? client.submit(new ExecuteOnce(
-                                    new IdempotencyKey("id-" + command, Digest.of(line), 0), "", Chronicle.TAG, line))
+                    ? client.submit(new ExecuteOnce("id-" + command, Chronicle.TAG, line))
                             .thenApply(answer -> answer.orThrow().reply())
                     : client.submit(Chronicle.TAG, line);
             return reply.thenAccept(answer -> System.out.println(

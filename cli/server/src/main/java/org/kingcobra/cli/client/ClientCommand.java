@@ -252,7 +252,7 @@ public final class ClientCommand implements Callable<Integer> {
                 yield ExitCode.OK;
             }
             case INVALID -> throw new UsageException(reply.text());
-            case REFUSED, FAILED -> {
+            case REFUSED, NOT_YET, FAILED -> {
                 err.println("kingcobra: " + reply);
                 yield ExitCode.FOUND_WRONG;
             }

@@ -2,6 +2,7 @@ package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Enums;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -26,8 +27,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.idempotency.IdempotencyService.PermitIds;
-import org.kingcobra.bft.idempotency.IdempotencyService.RevokeIds;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -103,6 +102,12 @@ final class Interpreter {
         RefusedException(String reason) {
             super(reason);
         }
+
+        /** Whether the library has refused a query, such as that of a service which is not in force yet. */
+        boolean isOfTheLibrary() {
+            String name = String.valueOf(getMessage()).split("[ :]", 2)[0];
+            return Enums.getIfPresent(CoreStatus.class, name).isPresent();
+        }
     }
 
     /** Throws {@link IllegalArgumentException} for malformed arguments. */
@@ -135,8 +140,6 @@ final class Interpreter {
             case DESCRIBE -> Plan.answered(typed.describe(words));
             case EXECUTE -> new Plan(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(words.get(0)), "");
             case READ -> Plan.answered(result(verb, done(client.read(words.get(0)))));
-            case PERMIT_IDS -> permitIds(words.get(0));
-            case REVOKE_IDS -> revokeIds(words.get(0));
         };
     }
 
@@ -301,19 +304,6 @@ final class Interpreter {
                 : request.settlement().reply();
         return Plan.answered("state=" + request.state() + " provider=" + names.name(request.provider()) + " price="
                 + request.terms().price() + " text=" + SafeText.json(text));
-    }
-
-    private Plan permitIds(String name) {
-        var unused = value(client.submit(new PermitIds(names.key(name))));
-        return Plan.answered("permitted=" + name);
-    }
-
-    private Plan revokeIds(String name) {
-        boolean isDeleted = false;
-        while (!isDeleted) {
-            isDeleted = value(client.submit(new RevokeIds(names.key(name))));
-        }
-        return Plan.answered("revoked=" + name);
     }
 
     static TypeId type(List<String> words) {

@@ -2,8 +2,6 @@ package org.kingcobra.cli.client;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Ascii;
-import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -17,14 +15,13 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
-import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.idempotency.IdempotencyKey;
-import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
-import org.kingcobra.bft.idempotency.IdempotencyService.RecordRefusal;
+import org.kingcobra.bft.idempotency.IdempotencyService.Withdraw;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.idempotency.RequestIds.Attempted;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.model.Digest;
@@ -105,14 +102,14 @@ final class TextClient {
         }
     }
 
-    /** Answers {@code REQUEST:<id> COMMAND}. The time is that of {@link IdempotencyKey}. */
+    /** Answers {@code REQUEST:<id> COMMAND}. The time is that of {@link ExecuteOnce}. */
     ReplyLine answer(ByteString line, long firstSentMicros) {
         if (line.size() > LINE_BYTES_MAX || !line.isValidUtf8()) {
             return ReplyLine.error("at most " + LINE_BYTES_MAX + " bytes of UTF-8");
         }
         String[] parts = line.toStringUtf8().strip().split("[ \t]", 2);
         String id = parts[0].startsWith(REQUEST) ? parts[0].substring(REQUEST.length()) : "";
-        if (!IdempotencyKey.isId(id)) {
+        if (!ExecuteOnce.isId(id)) {
             return ReplyLine.error("REQUEST:<id> COMMAND, with an id of 1 to 128 printable ASCII characters");
         }
         TextReply reply = execute(parts.length == 2 ? parts[1] : "", Optional.of(id), firstSentMicros);
@@ -127,9 +124,8 @@ final class TextClient {
                 return new TextReply(Kind.INVALID, "this gateway allows only " + Verb.words(allowed));
             }
             List<String> arguments = verb.arguments(command);
-            Digest fingerprint = Digest.of(ByteString.copyFromUtf8(verb.word() + " " + String.join(" ", arguments)));
-            Optional<IdempotencyKey> key = id.filter(given -> !verb.isQuery())
-                    .map(given -> new IdempotencyKey(given, fingerprint, firstSentMicros));
+            Optional<RequestId> key =
+                    id.filter(given -> !verb.isQuery()).map(given -> new RequestId(given, firstSentMicros));
             if (verb != Verb.SEND && verb != Verb.REQUEST) {
                 return run(verb, arguments, key, 1);
             }
@@ -157,38 +153,47 @@ final class TextClient {
         return cause;
     }
 
-    private TextReply run(Verb verb, List<String> arguments, Optional<IdempotencyKey> key, int tries) {
+    private record RequestId(String text, long firstSentMicros) {}
+
+    private TextReply run(Verb verb, List<String> arguments, Optional<RequestId> id, int tries) {
         Interpreter.Plan plan;
         try {
             plan = interpreter.plan(verb, arguments);
         } catch (Interpreter.RefusedException e) {
-            return makeFinal(verb, key, new TextReply(Kind.REFUSED, String.valueOf(e.getMessage())));
+            String reason = String.valueOf(e.getMessage());
+            if (id.isEmpty() || e.isOfTheLibrary()) {
+                return new TextReply(id.isEmpty() ? Kind.REFUSED : Kind.NOT_YET, reason);
+            }
+            // The refusal must be final before anybody sees it. And a repeated payment finds its coins gone.
+            plan = new Interpreter.Plan(new Withdraw(), reason);
         }
         if (plan.payload().isEmpty()) {
             return new TextReply(Kind.OK, plan.text());
         }
         Reply reply;
-        if (key.isEmpty()) {
+        TextReply answer;
+        if (id.isEmpty()) {
             reply = client.execute(plan.service(), plan.payload());
+            answer = describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
         } else {
-            ExecuteOnce attempt = new ExecuteOnce(key.get(), plan.text(), plan.service(), plan.payload());
-            Reply answer = client.execute(NamedRequest.TAG, NamedRequest.payloadOf(attempt));
-            Optional<Outcome> outcome = NamedRequest.answer(attempt, answer).value();
-            Optional<TextReply> settled = outcome.filter(Outcome::isRecorded)
-                    .map(recorded -> describe(verb, recorded))
-                    .or(() -> aboutTheId(answer));
-            if (settled.isPresent()) {
-                return settled.get();
-            }
-            reply = outcome.map(Outcome::reply).orElse(answer);
+            String intent = intentOf(verb, arguments);
+            ExecuteOnce attempt = new ExecuteOnce(
+                    id.get().text(),
+                    plan.service(),
+                    plan.payload(),
+                    intent + plan.text(),
+                    id.get().firstSentMicros());
+            Attempted ran = RequestIds.executeOrRepeat(client, attempt, intent);
+            reply = ran.outcome().reply();
+            answer = describe(verb, ran.command().note().substring(intent.length()), ran);
         }
-        if (tries > 1 && hasLostItsCoins(reply)) {
-            return run(verb, arguments, key, tries - 1);
-        }
-        return makeFinal(
-                verb,
-                key,
-                describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply)));
+        return tries > 1 && hasLostItsCoins(reply) ? run(verb, arguments, id, tries - 1) : answer;
+    }
+
+    /** Tells the lines of one key apart. The note of a command is this, and then the text of its plan. */
+    private static String intentOf(Verb verb, List<String> arguments) {
+        Digest line = Digest.of(ByteString.copyFromUtf8(verb.word() + " " + String.join(" ", arguments)));
+        return line.toString().substring(0, 16) + " ";
     }
 
     private static boolean hasLostItsCoins(Reply reply) {
@@ -198,51 +203,24 @@ final class TextClient {
                         || reply.is(LedgerStatus.COIN_IN_ESCROW));
     }
 
-    /** Records a refusal before anybody sees it. An earlier outcome wins: a repeated payment finds its coins gone. */
-    private TextReply makeFinal(Verb verb, Optional<IdempotencyKey> key, TextReply refusal) {
-        if (key.isEmpty()) {
-            return refusal;
+    private TextReply describe(Verb verb, String planned, Attempted ran) {
+        Outcome outcome = ran.outcome();
+        Reply reply = outcome.reply();
+        if (outcome.isFinal()) {
+            return reply.is(IdempotencyStatus.ID_WITHDRAWN)
+                    ? new TextReply(Kind.REFUSED, planned)
+                    : describe(verb, planned, reply);
+        } else if (reply.is(IdempotencyStatus.ID_TOO_OLD)) {
+            return new TextReply(Kind.FORGOTTEN, "this id has expired: check whether the command took effect");
+        } else if (reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
+            return new TextReply(Kind.INVALID, "this id belongs to another command: use a new id");
+        } else if (reply.is(CoreStatus.UNKNOWN_REQUEST) && outcome.sequence() == 0) {
+            return new TextReply(Kind.INVALID, "request ids need a group that mounts IdempotencyService");
         }
-        String ascii = CharMatcher.ascii().negate().replaceFrom(refusal.toString(), '?');
-        String note = Ascii.truncate(ascii, IdempotencyService.OUTCOME_BYTES_MAX, "...");
-        RecordRefusal command = new RecordRefusal(key.get(), note, Reply.refused(CoreStatus.REFUSED));
-        Reply reply = client.execute(NamedRequest.TAG, NamedRequest.payloadOf(command));
-        return NamedRequest.answer(command, reply)
-                .value()
-                .map(outcome -> describe(verb, outcome))
-                .or(() -> aboutTheId(reply))
-                .orElse(
-                        reply.is(CoreStatus.UNKNOWN_REQUEST)
-                                ? new TextReply(Kind.INVALID, "request ids need a group that mounts IdempotencyService")
-                                : new TextReply(
-                                        Kind.UNKNOWN, "the outcome could not be recorded: " + reply.statusName()));
-    }
-
-    private static Optional<TextReply> aboutTheId(Reply reply) {
-        if (reply.is(IdempotencyStatus.ID_TOO_OLD)) {
-            return Optional.of(
-                    new TextReply(Kind.FORGOTTEN, "this id has expired: check whether the command took effect"));
-        }
-        if (reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
-            return Optional.of(new TextReply(Kind.INVALID, "this id belongs to another command: use a new id"));
-        }
-        if (reply.is(IdempotencyStatus.IDS_NOT_PERMITTED)) {
-            return Optional.of(
-                    new TextReply(Kind.INVALID, "this key may not use request ids: ask the authority for permit-ids"));
-        }
-        return Optional.empty();
-    }
-
-    /** The note of a refusal is its whole line. The note of an executed command is the text of its plan. */
-    private TextReply describe(Verb verb, Outcome outcome) {
-        if (!outcome.reply().effective()) {
-            return TextReply.parse(outcome.note());
-        }
-        boolean lacksResult =
-                (verb == Verb.CALL || verb == Verb.EXECUTE) && outcome.reply().isDone() && outcome.isResultDropped();
-        return lacksResult
-                ? new TextReply(Kind.OK, "result-not-kept")
-                : describe(verb, outcome.note(), outcome.reply());
+        Reply explained = Explain.withReason(
+                client, ran.command().service(), ran.command().payload(), reply);
+        return new TextReply(
+                reply.is(CoreStatus.MALFORMED_COMMAND) ? Kind.INVALID : Kind.NOT_YET, Interpreter.reason(explained));
     }
 
     private TextReply describe(Verb verb, String planned, Reply reply) {

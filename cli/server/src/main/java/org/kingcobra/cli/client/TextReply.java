@@ -8,6 +8,8 @@ record TextReply(Kind kind, String text) {
         OK,
         /** It had no effect. Under a request id, it never will. */
         REFUSED,
+        /** It had no effect, and its request id stays open. A repeat under that id may take effect. */
+        NOT_YET,
         /** It ended with an error, and its changes stand. */
         FAILED,
         /** This attempt was not understood or not allowed, and had no effect. */
@@ -16,11 +18,6 @@ record TextReply(Kind kind, String text) {
         UNKNOWN,
         /** The group no longer knows whether it took effect. This attempt had no effect. */
         FORGOTTEN
-    }
-
-    static TextReply parse(String text) {
-        int space = text.indexOf(' ');
-        return new TextReply(Kind.valueOf(text.substring(0, space)), text.substring(space + 1));
     }
 
     /** Formats the reply as one line. */

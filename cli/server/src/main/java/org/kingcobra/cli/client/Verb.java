@@ -49,9 +49,7 @@ enum Verb {
     QUERY("NAME [JSON]", "a query of a typed service"),
     DESCRIBE("[NAME]", "the typed requests and events, or one of them"),
     EXECUTE("TEXT", "a command for your own state machine"),
-    READ("TEXT", "a query for your own state machine"),
-    PERMIT_IDS("WHO", "let a key use request ids (authority)"),
-    REVOKE_IDS("WHO", "revoke a key's use of request ids, and delete its ids (authority)");
+    READ("TEXT", "a query for your own state machine");
 
     private static final Splitter WORDS =
             Splitter.on(CharMatcher.anyOf(" \t")).omitEmptyStrings().trimResults();

@@ -140,6 +140,7 @@ class TextClientTest {
                 bob fuse hall 1 => REFUSED .*
                 mint reading hall 1 8 9 => OK round=1
                 bob fuse hall 1 => OK outcome=FUSED lo=2 hi=3 estimate=2.5 accused=mint
+                alice#2 reading hall 99999 0 1 => NOT_YET ROUND_TOO_FAR_AHEAD
                 bob close hall 2 => REFUSED .*
                 authority close hall 2 => OK closed=2
                 authority close hall 99999 => REFUSED .*
@@ -168,11 +169,13 @@ class TextClientTest {
                 bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
                 bob define 1 x => OK defined=x
                 bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
-                carol#a execute x => INVALID this key may not use request ids.*
-                authority revoke-ids bob => OK revoked=bob
-                bob#d execute x => INVALID this key may not use request ids.*
-                authority permit-ids bob => OK permitted=bob
-                bob#d execute x => OK "1 x"
+                alice#a send 4 bob => INVALID this id belongs to another command.*
+                alice#b send 2 bob => INVALID this id belongs to another command.*
+                carol#a execute x => OK "1 x"
+                carol#a execute x => OK "1 x"
+                bob#e send 1 alice => OK sent=1 to=alice coins=1
+                bob#e send 1 alice => OK sent=1 to=alice coins=1
+                bob balance => OK 2
                 bob read x => REFUSED NOT_READABLE
                 """);
     }

@@ -67,7 +67,7 @@ class TypedVerbsTest {
         return this;
     });
     private final ServiceHarness group =
-            ServiceHarness.with(Services.mount(Inventory::new), zoo, IdempotencyService.mount(ALICE, List.of(ALICE)));
+            ServiceHarness.with(Services.mount(Inventory::new), zoo, IdempotencyService.mount());
     private final TextClient alice = new TextClient(
             group.client("alice"),
             ServiceHarness.identity("alice"),
