@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpGateway implements AutoCloseable {
     private static final int TOKEN_CHARACTERS_MIN = 16;
-    private static final HttpListener.Limits LIMITS = new HttpListener.Limits(256, Duration.ofMinutes(1));
+    private static final HttpListener.Limits LIMITS = new HttpListener.Limits(
+            /* connections= */ 768, /* calls= */ 256, /* streams= */ 256, Duration.ofMinutes(1));
 
     private final HttpListener listener;
     private final int port;

@@ -136,6 +136,11 @@ public final class HttpApi {
                 .build(CacheLoader.from(() -> new HttpRoutes(Describe.ask(client), served)));
     }
 
+    /** The probes of this API's client. */
+    GatewayHealth newHealth() {
+        return new GatewayHealth(client);
+    }
+
     /** Checks the sender. It needs only the headers, so a stranger's body is never read. */
     void authorize(HttpHeaders headers) throws HttpProblem {
         if (token.isEmpty()) {
@@ -407,12 +412,12 @@ public final class HttpApi {
     /** Each event has its number as its id. The event {@code gap} says that numbers are left out. */
     private void streamLive(HttpRoutes known, String path, String subject, HttpHeaders headers, Exchange exchange) {
         String topic = known.at(path).name() + (subject.isEmpty() ? "" : "/" + subject);
-        String resumed = headers.get(LAST_EVENT_ID);
+        String resumed = headers.get(LAST_EVENT_ID, ServerSentEvents.NOW);
+        boolean hasNumber = !resumed.equals(ServerSentEvents.NOW);
         checkArgument(
-                resumed == null || resumed.matches("\\d{1,18}"),
-                "expected the number of an event as %s",
-                LAST_EVENT_ID);
-        AtomicLong last = new AtomicLong(resumed == null ? -1 : Long.parseLong(resumed));
+                !hasNumber || resumed.matches("\\d{1,18}"), "expected the number of an event as %s", LAST_EVENT_ID);
+        AtomicLong last = new AtomicLong(hasNumber ? Long.parseLong(resumed) : -1);
+        exchange.send(ServerSentEvents.position(resumed)); // With an id, the reader can reconnect during an outage.
         exchange.stream(client.subscribe(topic, event -> {
             long before = last.getAndSet(event.number());
             if (before >= 0 && event.number() != before + 1) {

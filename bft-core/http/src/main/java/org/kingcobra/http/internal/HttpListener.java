@@ -1,5 +1,6 @@
 package org.kingcobra.http.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.RateLimiter;
@@ -33,6 +34,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -59,7 +61,7 @@ import org.kingcobra.bft.Client;
 
 /**
  * The sockets of the HTTP gateway. A connection has one request at a time, which a thread of its own may block on. So the
- * connections bound the threads and the memory.
+ * {@link Limits} bound the threads and the memory.
  */
 public final class HttpListener implements AutoCloseable {
     static final int BODY_BYTES_MAX = 256 << 10;
@@ -73,10 +75,30 @@ public final class HttpListener implements AutoCloseable {
     private static final int LINGER_SECONDS = 2;
     private static final int DRAIN_SECONDS_MAX = 20;
 
-    /** The most connections, and the time for a request to arrive after the connection opens or a response leaves. */
-    public record Limits(int connections, Duration requestTime) {}
+    /**
+     * The limits of a listener. Streams have their own, so readers never keep a command out.
+     *
+     * @param connections more than the calls and the streams together, so that a further caller can always be answered
+     * @param calls the most authorized requests at once, without the streams
+     * @param streams the most streams of events at once
+     * @param requestTime the time for a request to arrive after the connection opens or a response leaves
+     */
+    public record Limits(int connections, int calls, int streams, Duration requestTime) {
+        public Limits {
+            checkArgument(connections > calls + streams, "expected more connections than calls and streams");
+        }
+    }
+
+    /** What a connection is used for. Only an authorized request makes it a call or a stream. */
+    private enum Use {
+        IDLE,
+        PROBE,
+        CALL,
+        STREAM
+    }
 
     private final HttpApi api;
+    private final GatewayHealth health;
     private final Limits limits;
     private final Consumer<String> log;
 
@@ -96,6 +118,7 @@ public final class HttpListener implements AutoCloseable {
             HttpApi api, InetSocketAddress address, Optional<SslContext> tls, Limits limits, Consumer<String> log)
             throws IOException {
         this.api = api;
+        this.health = api.newHealth();
         this.limits = limits;
         this.log = log;
         ChannelFuture bound = new ServerBootstrap()
@@ -132,15 +155,35 @@ public final class HttpListener implements AutoCloseable {
         channel.pipeline().addLast(new HttpServerCodec(), connection);
         if (connections.size() > limits.connections()) {
             Connection idle = connections.stream()
-                    .filter(each -> each.request == null)
+                    .filter(each -> each.use == Use.IDLE || each.use == Use.PROBE)
                     .findFirst()
                     .orElseThrow();
             connections.remove(idle);
             idle.close();
-            if (idle == connection && complaints.tryAcquire()) {
-                log.accept("all " + limits.connections()
-                        + " HTTP connections are busy, so new ones are closed: start another gateway");
+        }
+    }
+
+    /** Refuses a call or a stream beyond its limit. The asking connection has this use already. */
+    private void requireRoom(Use use) throws HttpProblem {
+        int most = use == Use.STREAM ? limits.streams() : limits.calls();
+        if (connections.stream().filter(each -> each.use == use).count() > most) {
+            String full = "all " + most + (use == Use.STREAM ? " streams" : " calls") + " of the gateway are in use";
+            if (complaints.tryAcquire()) {
+                log.accept(full + ", so further ones are refused: start another gateway");
             }
+            throw new HttpProblem(HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", full + ": try again later");
+        }
+    }
+
+    /** It decodes the parameters too, so that later steps can. */
+    private static String path(HttpRequest request) throws HttpProblem {
+        try {
+            QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+            var unused = uri.parameters();
+            return uri.path();
+        } catch (IllegalArgumentException e) {
+            throw new HttpProblem(
+                    HttpResponseStatus.BAD_REQUEST, "INVALID_REQUEST", "The URL has a wrong escape. Write % as %25.");
         }
     }
 
@@ -173,6 +216,7 @@ public final class HttpListener implements AutoCloseable {
 
         private final List<String> earlyEvents = new ArrayList<>();
         private @Nullable HttpRequest request;
+        private Use use = Use.IDLE;
         private @Nullable Future<?> timer;
 
         /** From the end of a request until its response has left. */
@@ -193,6 +237,7 @@ public final class HttpListener implements AutoCloseable {
 
         private void awaitRequest() {
             request = null;
+            use = Use.IDLE;
             body = new ByteArrayOutputStream();
             setTimer(loop.schedule(this::close, limits.requestTime().toMillis(), TimeUnit.MILLISECONDS));
             isBusy = false;
@@ -226,8 +271,26 @@ public final class HttpListener implements AutoCloseable {
                     take(part);
                 }
             } catch (HttpProblem problem) {
+                FullHttpResponse refusal = forCaller(problem.response());
                 request = null;
-                write(problem.response());
+                use = Use.IDLE;
+                write(refusal);
+            }
+        }
+
+        private FullHttpResponse forCaller(FullHttpResponse response) {
+            return use == Use.STREAM ? ServerSentEvents.forReader(requireNonNull(request), response) : response;
+        }
+
+        private void admit(HttpRequest head) throws HttpProblem {
+            String path = path(head);
+            request = head;
+            if (GatewayHealth.isProbe(head.method(), path)) {
+                use = Use.PROBE;
+            } else {
+                api.authorize(head.headers());
+                use = ServerSentEvents.isStream(head.method(), path) ? Use.STREAM : Use.CALL;
+                requireRoom(use);
             }
         }
 
@@ -236,9 +299,8 @@ public final class HttpListener implements AutoCloseable {
                 throw new HttpProblem(
                         HttpResponseStatus.BAD_REQUEST, "INVALID_REQUEST", "The request is not valid HTTP/1.1.");
             } else if (part instanceof HttpRequest head) {
-                api.authorize(head.headers());
+                admit(head);
                 requireSize(HttpUtil.getContentLength(head, 0L));
-                request = head;
                 if (HttpUtil.is100ContinueExpected(head)) {
                     var unused = channel.writeAndFlush(
                             new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
@@ -253,11 +315,12 @@ public final class HttpListener implements AutoCloseable {
         }
 
         private void requireSize(long bytes) throws HttpProblem {
-            if (bytes > BODY_BYTES_MAX) {
+            int most = use == Use.PROBE ? 0 : BODY_BYTES_MAX;
+            if (bytes > most) {
                 throw new HttpProblem(
                         HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                         "BODY_TOO_LARGE",
-                        "The body is too large. Send at most " + BODY_BYTES_MAX + " bytes.");
+                        "The body is too large. Send at most " + most + " bytes.");
             }
         }
 
@@ -267,16 +330,18 @@ public final class HttpListener implements AutoCloseable {
                         HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", "The gateway stops. Try again.");
             }
             setTimer(null);
-            var unused = CompletableFuture.runAsync(() -> api.handle(head, bytes, this), calls)
-                    .exceptionally(failure -> {
-                        log.accept("an HTTP request has failed: " + failure.getCause());
-                        respond(new HttpProblem(
-                                        HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                                        "OUTCOME_UNKNOWN",
-                                        "The gateway has failed. See its log.")
-                                .response());
-                        return null;
-                    });
+            CompletableFuture<Void> answering = use == Use.PROBE
+                    ? health.answer(path(head), calls).thenAccept(this::respond)
+                    : CompletableFuture.runAsync(() -> api.handle(head, bytes, this), calls);
+            var unused = answering.exceptionally(failure -> {
+                log.accept("an HTTP request has failed: " + failure.getCause());
+                respond(new HttpProblem(
+                                HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                                "OUTCOME_UNKNOWN",
+                                "The gateway has failed. See its log.")
+                        .response());
+                return null;
+            });
             isCalling = true;
             isBusy = true;
             channel.config().setAutoRead(false);
@@ -286,7 +351,8 @@ public final class HttpListener implements AutoCloseable {
         public void respond(FullHttpResponse response) {
             loop.execute(() -> {
                 endCall();
-                write(response);
+                earlyEvents.clear();
+                write(forCaller(response));
             });
         }
 
@@ -329,7 +395,8 @@ public final class HttpListener implements AutoCloseable {
             HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
             head.headers()
                     .set(HttpHeaderNames.CONTENT_TYPE, HttpApi.EVENT_STREAM)
-                    .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
+                    .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+                    .set("X-Accel-Buffering", "no"); // Otherwise nginx holds the events back until its buffer is full.
             HttpUtil.setTransferEncodingChunked(
                     head, requireNonNull(request).protocolVersion().equals(HttpVersion.HTTP_1_1));
             var unusedHead = channel.writeAndFlush(head);
@@ -340,7 +407,7 @@ public final class HttpListener implements AutoCloseable {
             channel.config().setAutoRead(true); // This notices when the reader leaves.
         }
 
-        /** The call goes on while the stream does, so the connections still bound the threads. */
+        /** The call goes on while the stream does, so the limit of streams bounds the threads. */
         @Override
         public void pull(String first, HttpApi.TextSource source) throws InterruptedException {
             loop.submit(this::beginStream).sync();
@@ -350,8 +417,7 @@ public final class HttpListener implements AutoCloseable {
                     text = source.next();
                 }
             } catch (HttpProblem problem) {
-                var unused =
-                        sendAndWait("event: problem\ndata: " + problem.json().toStringUtf8() + "\n\n");
+                var unused = sendAndWait(ServerSentEvents.problem(problem.json().toStringUtf8()));
             } finally {
                 loop.execute(() -> {
                     var unused = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);

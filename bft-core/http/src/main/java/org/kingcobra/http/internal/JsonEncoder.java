@@ -41,12 +41,14 @@ import org.kingcobra.bft.schema.ApiSchema.Label;
 import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.RecordCodec;
 
-/** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/reference/cli.md describes the JSON. */
+/** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/reference/client-commands.md describes the JSON. */
 public final class JsonEncoder {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
     private static final Pattern SHORT_DURATION = Pattern.compile("(-?\\d{1,19}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
+    private static final Pattern WEEKS = Pattern.compile("(-?)P(\\d{1,18})W");
+    private static final Duration WEEK = Duration.ofDays(7);
     private static final ImmutableMap<String, Long> UNIT_MILLIS =
             ImmutableMap.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
     private static final int NANO_DIGITS = 9;
@@ -287,7 +289,10 @@ public final class JsonEncoder {
     private static Duration duration(String text) {
         Matcher parts = SHORT_DURATION.matcher(text);
         if (!parts.matches()) {
-            return Duration.parse(text);
+            Matcher weeks = WEEKS.matcher(text);
+            return weeks.matches()
+                    ? WEEK.multipliedBy(Long.parseLong(weeks.group(1) + weeks.group(2)))
+                    : Duration.parse(text);
         }
         BigDecimal[] seconds = new BigDecimal(parts.group(1))
                 .multiply(BigDecimal.valueOf(requireNonNull(UNIT_MILLIS.get(parts.group(2))), 3))

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
@@ -24,12 +26,49 @@ final class OpenApi {
     private static final String FAILED = "The request was refused, or has failed.";
     private static final ImmutableMap<String, Object> TEXT = ImmutableMap.of("type", "string");
 
+    private static final String WHOLE = "^-?[0-9]+$";
+    private static final ImmutableMap<String, Object> INT64 =
+            ImmutableMap.of("type", "string", "format", "int64", "pattern", WHOLE);
+    private static final ImmutableMap<String, Object> EXACT_INTEGER =
+            ImmutableMap.of("type", "string", "pattern", WHOLE);
+    private static final ImmutableMap<String, Object> EXACT_DECIMAL =
+            ImmutableMap.of("type", "string", "pattern", "^-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?$");
+    private static final ImmutableMap<String, Object> NOT_FINITE =
+            ImmutableMap.of("type", "string", "pattern", "^(NaN|-?Infinity)$");
+
+    /** The format {@code duration} has no fractions and no signs, but has months and years. */
+    private static final ImmutableMap<String, Object> DURATION = ImmutableMap.of(
+            "type",
+            "string",
+            "description",
+            "A duration of ISO 8601 without months and years, such as PT1M30S. A request may also have 90s or 1.5m.",
+            "pattern",
+            "^(-?P([0-9]+W|(-?[0-9]+D)?(T(-?[0-9]+H)?(-?[0-9]+M)?(-?[0-9]+(\\.[0-9]{1,9})?S)?)?)"
+                    + "|-?[0-9]+(\\.[0-9]{1,9})?(ms|s|m|h|d))$");
+
     private final HttpRoutes routes;
+
+    /** The types that occur in a request's body. Only their exact numbers have two forms. */
+    private final Set<Integer> requested = new TreeSet<>();
+
+    /** The components that stand for both forms of a number, by the names that they would like. */
+    private final Map<String, String> numberNames = new TreeMap<>();
+
     private final Map<Integer, String> names = new TreeMap<>();
     private final Map<String, Object> schemas = new TreeMap<>();
 
     private OpenApi(HttpRoutes routes) {
         this.routes = routes;
+        routes.byPath().values().stream()
+                .filter(entry -> !routes.takesGet(entry))
+                .forEach(entry -> addRequested(entry.type()));
+    }
+
+    private void addRequested(int index) {
+        DataType type = routes.schema().type(index);
+        if (type.form().isMessage() && requested.add(index)) {
+            type.members().forEach(member -> addRequested(member.type()));
+        }
     }
 
     /** The description as JSON. */
@@ -127,7 +166,11 @@ final class OpenApi {
 
     private static Map<String, Object> streamResponses(Object data) {
         return new TreeMap<>(ImmutableMap.of(
-                "200", body("The data of each event.", HttpApi.EVENT_STREAM, data),
+                "200",
+                        body(
+                                "The data of each event, except for the gateway's own: position, gap and problem.",
+                                HttpApi.EVENT_STREAM,
+                                data),
                 "410", problem("The id is beyond the service's retention, or belongs to another history.")));
     }
 
@@ -157,8 +200,8 @@ final class OpenApi {
                 operation.put(
                         "parameters",
                         type.members().stream()
-                                .map(field ->
-                                        parameter(field.name(), "query", isRequired(type, field), schema(field.type())))
+                                .map(field -> parameter(
+                                        field.name(), "query", isRequired(type, field), parameterSchema(field)))
                                 .toList());
             } else {
                 operation.put(
@@ -176,6 +219,12 @@ final class OpenApi {
         }
         operation.put("responses", responses);
         return operation;
+    }
+
+    /** A generated client cannot write an {@code anyOf} into a URL. */
+    private Map<String, Object> parameterSchema(Member field) {
+        Form form = routes.schema().type(field.type()).form();
+        return form == Form.FLOAT || form == Form.DOUBLE ? typed("number", "double") : schema(field.type());
     }
 
     private static Map<String, Object> parameter(String name, String place, boolean isRequired, Object schema) {
@@ -199,17 +248,26 @@ final class OpenApi {
     }
 
     private Map<String, Object> schema(int index) {
+        return schema(index, /* takesNumbers= */ false);
+    }
+
+    /** @param takesNumbers whether an exact number may be a JSON number too, as in a request */
+    private Map<String, Object> schema(int index, boolean takesNumbers) {
         DataType type = routes.schema().type(index);
         return switch (type.form()) {
             case RECORD, GENERATED, UNION, ENUM -> reference(component(index, type));
-            case BOX -> schema(type.members().get(0));
+            case BOX -> schema(type.members().get(0), takesNumbers);
             case BOOL -> ImmutableMap.of("type", "boolean");
             case BYTE, SHORT, INT32, SINT32, SFIXED32 -> typed("integer", "int32");
-            case INT64, SINT64, SFIXED64, UINT32, FIXED32 -> typed("integer", "int64");
-            case UINT64, FIXED64, BIG_INTEGER -> ImmutableMap.of("type", "integer");
-            case FLOAT -> typed("number", "float");
-            case DOUBLE -> typed("number", "double");
-            case BIG_DECIMAL -> ImmutableMap.of("type", "number");
+            case UINT32, FIXED32 -> typed("integer", "int64");
+            case INT64, SINT64, SFIXED64 -> takesNumbers ? either("Int64", INT64, typed("integer", "int64")) : INT64;
+            case UINT64, FIXED64, BIG_INTEGER ->
+                takesNumbers
+                        ? either("ExactInteger", EXACT_INTEGER, ImmutableMap.of("type", "integer"))
+                        : EXACT_INTEGER;
+            case BIG_DECIMAL ->
+                takesNumbers ? either("ExactDecimal", EXACT_DECIMAL, ImmutableMap.of("type", "number")) : EXACT_DECIMAL;
+            case FLOAT, DOUBLE -> either("FloatingPoint", typed("number", "double"), NOT_FINITE);
             case STRING, CHARACTER -> TEXT;
             case BYTES, DIGEST -> ImmutableMap.of("type", "string", "contentEncoding", "base16");
             case CLIENT_ID ->
@@ -218,12 +276,28 @@ final class OpenApi {
             case UUID -> typed("string", "uuid");
             case LOCAL_DATE -> typed("string", "date");
             case INSTANT -> typed("string", "date-time");
-            case DURATION -> typed("string", "duration");
+            case DURATION -> DURATION;
         };
     }
 
-    private Map<String, Object> schema(Member field) {
-        Map<String, Object> value = schema(field.type());
+    /** Generators make a class for each {@code anyOf}, so all fields share one component. */
+    private Map<String, Object> either(String plain, Object usual, Object other) {
+        String name = numberNames.computeIfAbsent(plain, this::reserve);
+        schemas.put(name, ImmutableMap.of("anyOf", List.of(usual, other)));
+        return reference(name);
+    }
+
+    /** Another type of that name gets a number. */
+    private String reserve(String plain) {
+        String name = plain;
+        for (int number = 2; schemas.putIfAbsent(name, TEXT) != null; number++) {
+            name = plain + number;
+        }
+        return name;
+    }
+
+    private Map<String, Object> schema(Member field, boolean takesNumbers) {
+        Map<String, Object> value = schema(field.type(), takesNumbers);
         return switch (field.label()) {
             case ONE -> value;
             case OPTIONAL -> ImmutableMap.of("anyOf", List.of(value, ImmutableMap.of("type", "null")));
@@ -231,33 +305,38 @@ final class OpenApi {
         };
     }
 
-    /** A type gets its name before its members do, so it may contain itself. Another type of that name gets a number. */
+    /** A type gets its name before its members do, so it may contain itself. */
     private String component(int index, DataType type) {
         if (!names.containsKey(index)) {
-            String plain = type.name().replaceAll("[^A-Za-z0-9]", "");
-            String name = plain;
-            for (int number = 2; schemas.putIfAbsent(name, TEXT) != null; number++) {
-                name = plain + number;
-            }
+            String name = reserve(type.name().replaceAll("[^A-Za-z0-9]", ""));
             names.put(index, name);
-            schemas.put(name, definition(type));
+            schemas.put(name, definition(type, requested.contains(index)));
         }
         return requireNonNull(names.get(index));
     }
 
-    private Map<String, Object> definition(DataType type) {
+    private Map<String, Object> definition(DataType type, boolean takesNumbers) {
         if (type.form() == Form.ENUM) {
             return ImmutableMap.of("type", "string", "enum", Lists.transform(type.members(), Member::name));
-        } else if (type.form() == Form.UNION) {
-            return ImmutableMap.of(
-                    "oneOf",
-                    type.members().stream()
-                            .map(each ->
-                                    object(ImmutableMap.of(each.name(), schema(each.type())), List.of(each.name())))
-                            .toList());
         }
         Map<String, Object> properties = new LinkedHashMap<>();
-        type.members().forEach(field -> properties.put(field.name(), schema(field)));
+        if (type.form() == Form.UNION) {
+            // A oneOf says the same, but the Java client of openapi-generator ignores the required case, and so matches
+            // all.
+            type.members().forEach(each -> properties.put(each.name(), schema(each.type())));
+            return ImmutableMap.of(
+                    "type",
+                    "object",
+                    "properties",
+                    properties,
+                    "additionalProperties",
+                    false,
+                    "minProperties",
+                    1,
+                    "maxProperties",
+                    1);
+        }
+        type.members().forEach(field -> properties.put(field.name(), schema(field, takesNumbers)));
         return object(
                 properties,
                 type.members().stream()

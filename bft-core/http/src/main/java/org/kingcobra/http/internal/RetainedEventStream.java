@@ -94,7 +94,7 @@ final class RetainedEventStream {
         }
     }
 
-    /** An {@code id} without data moves the reader's position past the events that it has not asked for. */
+    /** The event {@code position} moves the reader's position past the events that it has not asked for. */
     private String text(EventPage<ByteString> page) {
         StringBuilder text = new StringBuilder();
         List<EventPage.Event<ByteString>> events = page.events();
@@ -104,7 +104,7 @@ final class RetainedEventStream {
                     .append("id: " + event.position() + "\ndata: " + json(path, event.value()) + "\n\n");
         }
         if (events.isEmpty() || !events.get(events.size() - 1).position().equals(page.position())) {
-            text.append("id: " + page.position() + "\n\n");
+            text.append(ServerSentEvents.position(page.position().toString()));
         }
         return text.toString();
     }

@@ -123,13 +123,13 @@ class HttpGatewayIT {
         group.close();
     }
 
-    private void serve(Optional<String> token, int connections, Predicate<ApiSchema.Entry> isServed)
-            throws IOException {
+    /** The limit counts for calls, and again for streams. */
+    private void serve(Optional<String> token, int limit, Predicate<ApiSchema.Entry> isServed) throws IOException {
         listeners.add(new HttpListener(
                 new HttpApi(client, Map.of(), isServed, token, ended::complete),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.empty(),
-                new HttpListener.Limits(connections, Duration.ofMinutes(2)),
+                new HttpListener.Limits(2 * limit + 1, limit, limit, Duration.ofMinutes(2)),
                 System.err::println));
         port = listeners.get(listeners.size() - 1).port();
     }
@@ -243,6 +243,9 @@ class HttpGatewayIT {
             assertEquals("200 {'amount':'10'}", outcome(add(4)));
             assertEquals(
                     List.of(
+                            "event: position",
+                            "id: 1",
+                            "data: {}",
                             "event: gap",
                             "data: {'after':'1','next':'3'}",
                             "id: 3",
@@ -250,7 +253,7 @@ class HttpGatewayIT {
                             "id: 4",
                             "data: {'sku':'tea','amount':4}"),
                     lines.filter(line -> line.length() > 1)
-                            .limit(6)
+                            .limit(9)
                             .map(line -> line.replace('"', '\''))
                             .toList());
         }
@@ -259,6 +262,7 @@ class HttpGatewayIT {
     private Iterator<String> open(HttpRequest.Builder request) throws IOException, InterruptedException {
         HttpResponse<Stream<String>> response = http.send(request.build(), HttpResponse.BodyHandlers.ofLines());
         assertEquals(200, response.statusCode());
+        assertEquals(Optional.of("no"), response.headers().firstValue("X-Accel-Buffering"));
         return response.body().filter(line -> line.length() > 1).iterator();
     }
 
@@ -278,9 +282,9 @@ class HttpGatewayIT {
         serve();
         sell("tea");
         Iterator<String> sold = open(get("/till/events/Sold"));
-        assertEquals("id: 2", read(sold, 1));
+        assertEquals("event: position | id: 2 | data: {}", read(sold, 3));
         sell("milk");
-        assertEquals("id: 3 | data: {'sku':'milk'} | id: 4", read(sold, 3));
+        assertEquals("id: 3 | data: {'sku':'milk'} | event: position | id: 4 | data: {}", read(sold, 5));
         listeners.remove(0).close();
         assertFalse(sold.hasNext());
 
@@ -296,7 +300,7 @@ class HttpGatewayIT {
     void aLostPositionIsAProblemBeforeTheStreamAndWithinIt() throws Exception {
         serve();
         Iterator<String> sold = open(get("/till/events/Sold"));
-        assertEquals("id: 0", read(sold, 1));
+        assertEquals("event: position | id: 0 | data: {}", read(sold, 3));
         sell("a,b,c");
         assertEquals("event: problem", sold.next());
         JsonNode problem = JSON.readTree(sold.next().substring("data: ".length()));
@@ -323,6 +327,81 @@ class HttpGatewayIT {
         assertTrue(ended.isDone());
     }
 
+    /** The body of a stream that ends at once, with only the reason of its problem. */
+    private String endedStream(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertEquals(200, response.statusCode());
+        assertEquals(Optional.of(HttpApi.EVENT_STREAM), response.headers().firstValue("Content-Type"));
+        return response.body().replaceFirst("\\{.*\"reason\":\"(\\w+)\"}", "$1");
+    }
+
+    @Test
+    void aReaderThatResumesWithoutAGroupIsToldInAStreamAndKeepsItsId() throws Exception {
+        serve();
+        assertEquals("event: position | id: now | data: {}", read(open(get("/shelf/events/Added")), 3));
+        assertEquals(
+                "event: position | id: now",
+                read(open(get("/shelf/events/Added").header("Last-Event-ID", "now")), 2));
+        group.close();
+        serve();
+        assertEquals(
+                "id: now\nevent: problem\ndata: NOT_SENT\n\n",
+                endedStream(get("/shelf/events/Added").header("Last-Event-ID", "now")));
+        assertEquals(
+                "id: oldest\nevent: problem\ndata: NOT_SENT\n\n", endedStream(get("/till/events/Sold?after=oldest")));
+        assertEquals("503 NOT_SENT", outcome(get("/till/events/Sold")));
+        assertEquals("503 NOT_SENT", outcome(get("/till/events/Sold?after=1%0Adata:%20forged")));
+    }
+
+    @Test
+    void streamsHaveALimitOfTheirOwn() throws Exception {
+        serve(Optional.empty(), 2, entry -> true);
+        read(open(get("/till/events/Sold")), 3);
+        try (Socket live = send("GET /shelf/%65vents/Added HTTP/1.1\r\nHost: localhost\r\n\r\n")) {
+            assertEquals("HTTP/1.1 200", new String(live.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+
+            assertEquals("503 NOT_SENT", outcome(get("/till/events/Sold")));
+            assertEquals(
+                    "id: " + ids.get(0) + "\nevent: problem\ndata: NOT_SENT\n\n",
+                    endedStream(get("/till/events/Sold").header("Last-Event-ID", ids.get(0))));
+            assertEquals("200 {'amount':'3'}", outcome(add(3)));
+        }
+        Awaitility.await()
+                .until(() -> talk("GET /till/events/Sold?after=x HTTP/1.0\r\nHost: localhost\r\n\r\n")
+                        .startsWith("HTTP/1.1 400"));
+    }
+
+    @Test
+    void aCallBeyondItsLimitGetsAStatusAndLeavesStreamsAndProbesAlone() throws Exception {
+        serve(Optional.empty(), 1, entry -> true);
+        try (Socket slow = send(
+                "POST /shelf/Add HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n")) {
+            assertEquals("HTTP/1.1 100", new String(slow.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+
+            assertEquals("503 NOT_SENT", outcome(add(3)));
+            assertEquals("event: position", open(get("/till/events/Sold")).next());
+            assertEquals("200 live\n", outcome(get("/livez")));
+        }
+    }
+
+    private void awaitReadiness(String expected) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> talk("GET /readyz HTTP/1.0\r\n\r\n").matches("(?s)HTTP/1.1 " + expected + "\n"));
+    }
+
+    @Test
+    void theProbesNeedNoTokenAndReadinessFollowsTheQuorum() throws Exception {
+        serve(Optional.of(TOKEN), 16, entry -> true);
+        awaitReadiness("200.*ready");
+        group.crash(2);
+        group.crash(3);
+        awaitReadiness("503.*no_answer");
+        assertEquals("200 live\n", outcome(get("/livez")));
+        assertEquals("401 WRONG_TOKEN", outcome(post("/readyz", "{}")));
+        assertTrue(talk("GET /livez HTTP/1.1\r\nContent-Length: 1\r\n\r\nx").startsWith("HTTP/1.1 413"));
+    }
+
     @Test
     void aWebPageCannotUseAGatewayWithoutAToken() throws Exception {
         serve();
@@ -337,14 +416,15 @@ class HttpGatewayIT {
 
     @Test
     void aTokenIsNeededWhereOneIsSetAndIdleStrangersGiveWay() throws Exception {
-        serve(Optional.of(TOKEN), 2, entry -> true);
+        serve(Optional.of(TOKEN), 1, entry -> true);
         assertEquals("401 WRONG_TOKEN", outcome(add(3)));
         assertEquals("401 WRONG_TOKEN", outcome(add(3).header("Authorization", "Bearer " + TOKEN + "x")));
         try (Socket first = send("");
-                Socket second = send("")) {
+                Socket second = send("");
+                Socket third = send("")) {
             assertEquals("200 {'amount':'3'}", outcome(add(3).header("Authorization", "Bearer " + TOKEN)));
             assertEquals(-1, first.getInputStream().read());
-            assertTrue(second.isConnected());
+            assertTrue(second.isConnected() && third.isConnected());
         }
     }
 
