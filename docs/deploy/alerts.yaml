@@ -1,5 +1,5 @@
-# Prometheus rules. Scrape each group as one job whose name begins with "kingcobra".
-# Rules about the whole group take the median, so that one faulty replica neither raises nor hides them.
+# Prometheus rules. Scrape all replicas of each group as one job whose name begins with "kingcobra".
+# Rules about the whole group take the median or count a quorum, so that one faulty replica does not raise them.
 groups:
   - name: kingcobra
     rules:
@@ -21,12 +21,25 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "One more fault may stop the group. Suspend maintenance, and run kingcobra status."
+      # It fires unless a quorum of the voters is known to be ready. A replica that starts does not know the quorum yet.
       - alert: KingCobraNoQuorum
-        expr: quantile by (job) (0.5, kingcobra_health{state="no_quorum"}) == 1 or max by (job) (up{job=~"kingcobra.*"}) == 0
-        for: 30s
+        expr: >-
+          group by (job) (up{job=~"kingcobra.*"}) unless
+          sum by (job) (kingcobra_health{state=~"ready|clock_ahead"} unless ignoring (state) kingcobra_is_voter == 0)
+          >= (quantile by (job) (0.5, kingcobra_quorum > 0) or group by (job) (up{job=~"kingcobra.*"}))
+        for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The replicas have no quorum. Bring replicas or links back."
+          summary: "Fewer voters than a quorum are ready. Run kingcobra status, and bring replicas or links back."
+      # The second part finds one of several groups, for a day after it has gone.
+      - alert: KingCobraNotScraped
+        expr: >-
+          absent(up{job=~"kingcobra.*"}) or
+          (group by (job) (present_over_time(up{job=~"kingcobra.*"}[1d])) unless group by (job) (up))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus has no target for a group, so no other rule can fire. Check the service discovery."
       - alert: KingCobraStalled
         expr: quantile by (job) (0.5, kingcobra_pending_envelopes) > 0 and quantile by (job) (0.5, rate(kingcobra_batches_total[1m])) == 0
         for: 1m

@@ -14,7 +14,10 @@ public interface ReplicaMetrics {
     /** The value of a counter, since the process started. */
     long count(Count count);
 
-    /** The current value of a gauge. It is at most about a second old while the replica is live. */
+    /**
+     * The current value of a gauge, which is at most about a second old. While the replica is busy, stuck, stopped or out of
+     * disk space, only {@link Level#FAULTS_TOLERATED} and {@link Level#PENDING_ENVELOPES} show that.
+     */
     long level(Level level);
 
     /** How often a peer has shown this misbehaviour, since the process started. */
@@ -78,11 +81,19 @@ public interface ReplicaMetrics {
         SEQUENCE,
         LEADER,
         VOTERS,
+        /** How many voters the group needs to order anything. */
+        QUORUM,
+        /** 1 if this replica is one of the voters, and 0 if it stands by or has not joined yet. */
+        IS_VOTER,
+        /** Envelopes in its pool. While it is busy or stuck in a batch, at least those of that batch. */
         PENDING_ENVELOPES,
         LAG_BATCHES,
         /** Its last clock reading less agreed time. It is negative if agreed time is ahead, and 0 until both exist. */
         CLOCK_OFFSET_SECONDS,
-        /** f, less the voters that are silent, lagging, convicted or proved faulty, in this replica's view. It may be negative. */
+        /**
+         * f, less the voters that are silent, lagging, convicted or proved faulty, in this replica's view. It may be negative.
+         * A replica that is busy, stuck, stopped or out of disk space counts all voters as silent.
+         */
         FAULTS_TOLERATED,
         /** All convictions of the group so far, lifted ones included. */
         CONVICTIONS,

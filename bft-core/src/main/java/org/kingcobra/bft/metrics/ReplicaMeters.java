@@ -113,7 +113,9 @@ public final class ReplicaMeters implements MeterBinder {
             case SEQUENCE -> "The last executed batch";
             case LEADER -> "The leader that this replica follows";
             case VOTERS -> "Replicas that vote";
-            case PENDING_ENVELOPES -> "Envelopes that are not ordered yet";
+            case QUORUM -> "Voters that the group needs to order anything";
+            case IS_VOTER -> "1 if this replica is one of the voters";
+            case PENDING_ENVELOPES -> "Envelopes that are not executed yet";
             case LAG_BATCHES -> "Batches by which f+1 replicas are ahead";
             case CLOCK_OFFSET_SECONDS -> "This replica's clock less agreed time";
             case FAULTS_TOLERATED -> "How many more replicas may fail";

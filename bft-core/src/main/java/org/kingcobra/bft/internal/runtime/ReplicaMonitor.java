@@ -64,6 +64,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile long sampledMicros = NEVER;
     private volatile StateTime time = new StateTime(0, 0);
     private volatile long readingMicros;
+    private volatile int executingEnvelopes;
     private volatile boolean isClockWithheld;
     private int leader = -1;
     private long replacedLeaders;
@@ -247,6 +248,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     void executing(DecidedBatch batch) {
         add(Count.BATCHES, 1);
         add(Count.ENVELOPES, batch.envelopes().size());
+        executingEnvelopes = batch.envelopes().size();
         accepted.stop(batch.sequence(), Phase.ACCEPT);
         executionMicros = begin();
     }
@@ -294,6 +296,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     void executed(long sequence, Digest chainHead) {
+        executingEnvelopes = 0;
         lastHead = new ChainHead(sequence, chainHead);
         heads[Math.floorMod(sequence, HEADS_KEPT)] = lastHead;
         end(Phase.EXECUTE, executionMicros);
@@ -418,6 +421,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
                 .count();
         set(Level.SEQUENCE, executed);
         set(Level.VOTERS, size.n());
+        set(Level.QUORUM, size.quorum());
+        set(Level.IS_VOTER, voters.contains(replicaId) ? 1 : 0);
         set(Level.LAG_BATCHES, Math.max(groupSequence, executed) - executed);
         set(Level.FAULTS_TOLERATED, size.f() - (size.n() - sound));
         sampledMicros = nowMicros;
@@ -463,7 +468,22 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             boolean isKnown = agreedMicros != 0 && readingMicros != 0;
             return isKnown ? TimeUnit.MICROSECONDS.toSeconds(readingMicros - agreedMicros) : 0;
         }
-        return levels.get(level.ordinal());
+        long sampled = levels.get(level.ordinal());
+        if (level == Level.PENDING_ENVELOPES && !isSampling()) {
+            return Math.max(sampled, executingEnvelopes);
+        } else if (level == Level.FAULTS_TOLERATED && !isSampling()) {
+            int voters = (int) level(Level.VOTERS);
+            return voters == 0 ? 0 : new GroupSize(voters).f() - voters;
+        }
+        return sampled;
+    }
+
+    /** The loop samples the gauges, so its last healthy values would outlast it. */
+    private boolean isSampling() {
+        return switch (health()) {
+            case STOPPED, STARTING, STUCK, BUSY, DISK_FULL -> false;
+            default -> true;
+        };
     }
 
     @Override

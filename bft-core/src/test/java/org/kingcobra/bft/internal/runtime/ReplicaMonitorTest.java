@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -12,6 +13,8 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaMetrics.Level;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.model.Digest;
 
 class ReplicaMonitorTest {
     private static final long SILENT = -1;
@@ -73,5 +76,30 @@ class ReplicaMonitorTest {
         assertEquals(Health.BUSY, monitor.health());
         nowMicros += 60_000_000;
         assertFalse(monitor.health().isLive());
+    }
+
+    @Test
+    void aLoopThatHangsInABatchDoesNotKeepItsHealthyGauges() {
+        assertEquals("READY 1", after(1, 5, 5, 5, 5));
+        monitor.executing(new DecidedBatch(6, List.of(ByteString.EMPTY), List.of()));
+        assertEquals(0, monitor.level(Level.PENDING_ENVELOPES));
+        nowMicros += 6_000_000;
+        assertEquals(-3, monitor.level(Level.FAULTS_TOLERATED));
+        assertEquals(1, monitor.level(Level.PENDING_ENVELOPES));
+
+        monitor.executed(6, Digest.ZERO);
+        assertEquals("READY 1", after(1, 6, 6, 6, 6));
+        monitor.stopped();
+        assertEquals(-3, monitor.level(Level.FAULTS_TOLERATED));
+        assertEquals(0, monitor.level(Level.PENDING_ENVELOPES));
+    }
+
+    @Test
+    void aStandbyKnowsTheQuorumAndIsNoVoter() {
+        monitor.sample(List.of(1, 2, 3, 4, 5, 6, 7), 0, Health.READY);
+        assertEquals(5, monitor.level(Level.QUORUM));
+        assertEquals(0, monitor.level(Level.IS_VOTER));
+        monitor.sample(VOTERS, 0, Health.READY);
+        assertEquals(1, monitor.level(Level.IS_VOTER));
     }
 }

@@ -149,15 +149,15 @@ class RunningGroupIT {
         assertEquals(
                 found("# TYPE (kingcobra_\\w+?)(_max)? ", scraped),
                 found("`(kingcobra_\\w+)`", Files.readString(DOCS.resolve("reference/metrics.md"))));
-        List<String> queries =
-                new ArrayList<>(found("expr: (.*)", Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
+        List<String> queries = new ArrayList<>(
+                found("(?s)expr: (.*?)\n +(?:for|labels):", Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
         queries.addAll(new ObjectMapper()
                 .readTree(DOCS.resolve("deploy/dashboard.json").toFile())
                 .findValuesAsText("expr"));
         assertTrue(queries.size() > 30);
         for (String query : queries) {
             Set<String> selectors = found("(?<![\\w\"])([a-z]+_\\w++(?!\\()(\\{.*?})?)", query);
-            assertTrue(!selectors.isEmpty() || query.startsWith("up{"), query);
+            assertTrue(!selectors.isEmpty() || query.contains("up{"), query);
             for (String selector : selectors) {
                 String name = selector.replaceAll("\\{.*", "");
                 Set<String> labels = found("\\b(?!job)(\\w+=\"\\w+\")", selector.replace("!=", "="));

@@ -1,0 +1,141 @@
+package org.kingcobra.cli.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.base.Splitter;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.model.GroupSize;
+
+/** Runs {@code promtool test rules} on docs/deploy/alerts.yaml, with ten minutes of a group's metrics. */
+@Timeout(120)
+class AlertRulesTest {
+    private static final Path RULES = Path.of("../../docs/deploy/alerts.yaml").toAbsolutePath();
+
+    private final List<String> series = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void findPromtool() {
+        assumeTrue(
+                Splitter.on(File.pathSeparator)
+                        .splitToStream(System.getenv().getOrDefault("PATH", ""))
+                        .anyMatch(directory -> new File(directory, "promtool").canExecute()),
+                "promtool is not on the PATH: install Prometheus, or use .ci/run");
+    }
+
+    /** Each word is a replica's health, or {@code down}, or {@code gone} for a target that Prometheus has dropped. */
+    private void group(String job, String voters, String standbys) {
+        Splitter words = Splitter.on(' ').omitEmptyStrings();
+        GroupSize size = new GroupSize(words.splitToList(voters).size());
+        List<String> states = words.splitToList(voters + " " + standbys);
+        for (int id = 0; id < states.size(); id++) {
+            String state = states.get(id);
+            String labels = "job=\"" + job + "\",instance=\"r" + id + "\"";
+            add("up", labels, state.equals("gone") ? "1 1 stale" : state.equals("down") ? "0x10" : "1x10");
+            if (!state.equals("gone") && !state.equals("down")) {
+                replica(labels + ",replica=\"" + id + "\"", state, size, id < size.n());
+            }
+        }
+    }
+
+    private void replica(String labels, String state, GroupSize size, boolean isVoter) {
+        Health health = Health.valueOf(state.toUpperCase(Locale.ROOT));
+        for (Health each : Health.values()) {
+            String word = each.name().toLowerCase(Locale.ROOT);
+            add("kingcobra_health", labels + ",state=\"" + word + "\"", each == health ? "1x10" : "0x10");
+        }
+        boolean hasStarted = health != Health.STARTING;
+        add("kingcobra_quorum", labels, (hasStarted ? size.quorum() : 0) + "x10");
+        add("kingcobra_is_voter", labels, hasStarted && isVoter ? "1x10" : "0x10");
+    }
+
+    private void add(String name, String labels, String values) {
+        series.add("{series: '" + name + "{" + labels + "}', values: '" + values + "'}");
+    }
+
+    private void assertCritical(String alerts) throws IOException, InterruptedException {
+        String samples = Splitter.on(' ')
+                .omitEmptyStrings()
+                .splitToStream(alerts)
+                .map(alert -> "{labels: '{alertname=\"KingCobra" + alert + "\"}', value: 1}")
+                .collect(Collectors.joining(", "));
+        Files.copy(RULES, folder.resolve("alerts.yaml"));
+        Files.writeString(folder.resolve("test.yaml"), """
+                rule_files: [alerts.yaml]
+                tests:
+                  - interval: 1m
+                    input_series: [%s]
+                    promql_expr_test:
+                      - expr: group by (alertname) (ALERTS{severity="critical",alertstate="firing"})
+                        eval_time: 10m
+                        exp_samples: [%s]
+                """.formatted(String.join(", ", series), samples));
+        Process promtool = new ProcessBuilder("promtool", "test", "rules", "test.yaml")
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, promtool.waitFor(), output);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ready ready ready ready                               | ''          | ''
+            ready ready clock_ahead down                          | down down   | ''
+            ready ready ready stuck                               | ''          | ''
+            ready                                                 | ''          | ''
+            ready ready ready ready ready down starting           | ''          | ''
+            no_quorum no_quorum down down                         | ''          | NoQuorum
+            no_quorum starting down down                          | ''          | NoQuorum
+            stuck stuck stuck stuck                               | ''          | NoQuorum
+            ready busy busy busy                                  | ''          | NoQuorum
+            disk_full disk_full ready ready                       | ''          | NoQuorum
+            starting starting starting starting                   | ''          | NoQuorum
+            down down down down                                   | ''          | NoQuorum
+            ready ready gone gone                                 | ''          | NoQuorum
+            ready ready not_voting down                           | ready ready | NoQuorum
+            ready ready ready not_voting not_voting               | ''          | NoQuorum
+            ready ready ready ready not_voting not_voting stuck   | ready       | NoQuorum
+            gone gone gone gone                                   | ''          | NotScraped
+            """)
+    void aCriticalAlertFiresIfAndOnlyIfNoQuorumIsKnownToBeReady(String voters, String standbys, String alerts)
+            throws Exception {
+        group("kingcobra", voters, standbys);
+        assertCritical(alerts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gone, NotScraped", "stuck, NoQuorum"})
+    void aHealthyGroupDoesNotHideAnother(String state, String alert) throws Exception {
+        group("kingcobra-shop", "ready ready ready ready", "");
+        group("kingcobra-bank", (state + " ").repeat(4), "");
+        assertCritical(alert);
+    }
+
+    @Test
+    void theGaugesOfAHungBatchRaiseTheirAlerts() throws Exception {
+        group("kingcobra", "stuck", "");
+        Map.of("faults_tolerated", "-1x10", "pending_envelopes", "1x10", "batches_total", "9x10")
+                .forEach((name, values) -> add("kingcobra_" + name, "job=\"kingcobra\"", values));
+        assertCritical("NoQuorum NoFaultTolerated Stalled");
+    }
+}
