@@ -15,6 +15,10 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.UnknownFieldSet;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZonedDateTime;
@@ -27,8 +31,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -128,6 +134,25 @@ class RecordCodecTest {
     @MethodSource("refusedTypes")
     void aTypeThatCannotBeDeterministicIsRefusedByName(Class<?> type, String expected) {
         assertRefused(expected, () -> RecordCodec.of(type));
+    }
+
+    @Test
+    void theRefusalOfAKotlinClassNamesJvmRecord(@TempDir Path folder) throws Exception {
+        Path source = Files.writeString(folder.resolve("Plain.java"), """
+                package kotlin;
+                @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME) @interface Metadata {}
+                sealed interface Shape {}
+                @Metadata final class Plain implements Shape {}
+                """);
+        assertEquals(
+                0,
+                ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-d", folder.toString(), source.toString()));
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
+            assertRefused("@JvmRecord", () -> RecordCodec.of(loader.loadClass("kotlin.Plain")));
+            assertRefused("@JvmRecord", () -> RecordCodec.of(loader.loadClass("kotlin.Shape")));
+        }
     }
 
     private static void assertRefused(String expected, Executable work) {

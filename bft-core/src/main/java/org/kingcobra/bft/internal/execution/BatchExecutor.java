@@ -344,8 +344,7 @@ public final class BatchExecutor {
                 CoreStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
             Optional<Reply> page = env.services.describe(query);
             page.ifPresent(found -> env.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX - DESCRIBE_STEPS));
-            reply = page.or(() -> NamedRequest.decode(query, Explain.class)
-                            .map(asked -> query(NamedRequest.TAG, asked.payload(), Dispatcher::explain)))
+            reply = page.or(() -> NamedRequest.decode(query, Explain.class).map(this::explain))
                     .orElse(reply);
         }
         if (ServiceFailure.isError(reply)) {
@@ -363,6 +362,11 @@ public final class BatchExecutor {
     /** The exceptions that services threw in reads since the last batch, for the log. */
     public List<ServiceFailure> takeFailures() {
         return env.failures.take();
+    }
+
+    private Reply explain(Explain asked) {
+        env.journal.work().count(EnvelopeWork.REFUSAL_STEPS);
+        return query(NamedRequest.TAG, asked.payload(), Dispatcher::explain);
     }
 
     private Reply query(int tag, ByteString query) {

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.client;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,7 +47,19 @@ class TypedVerbsTest {
             Duration nap,
             BigDecimal fee,
             @Since(2) int age)
-            implements Query<Echo> {}
+            implements Query<Echo> {
+        Echo {
+            checkArgument(fee.signum() >= 0, "a fee is not negative");
+        }
+    }
+
+    @Namespace("zoo")
+    record Feed(BigDecimal kilos) implements Command<BigDecimal> {
+        Feed {
+            checkArgument(kilos.signum() > 0, "the animals are hungry");
+            kilos = kilos.setScale(1);
+        }
+    }
 
     sealed interface Animal {}
 
@@ -63,6 +76,7 @@ class TypedVerbsTest {
 
     private final Mount zoo = Services.mount("zoo", service -> {
         service.query(Echo.class, echo -> echo);
+        service.since(2).command(Feed.class, (feed, call) -> feed.kilos());
         service.since(2).action(Close.class, (close, call) -> call.require(false, Bird.KIWI, "it is awake"));
         return this;
     });
@@ -98,6 +112,18 @@ class TypedVerbsTest {
                 call zoo.Close => REFUSED KIWI it is awake
                 call zoo.Echo {"animal":{"Bird":"KIWI"},"marks":[0,null],"keeper":"alice","nap":"-1.5m","fee":1.50} => OK {"animal":{"Bird":"KIWI"},"marks":[0,null],"keeper":"$ALICE","nap":"PT-1M-30S","fee":"1.50","age":0}
                 """);
+    }
+
+    @Test
+    void aConstructorTidiesItsFieldsOrGivesItsReason() {
+        assertDialogue("""
+                call zoo.Feed {"kilos":2} => OK "2.0"
+                call zoo.Feed {"kilos":0} => REFUSED MALFORMED_COMMAND .*Feed refuses its fields: the animals are hungry
+                call zoo.Echo {"animal":{"Bird":"KIWI"},"nap":"1s","fee":-1} => REFUSED .*: a fee is not negative
+                """);
+        String withId = alice.execute("call zoo.Feed {\"kilos\":0}", Optional.of("lunch"), 0)
+                .toString();
+        assertTrue(withId.endsWith("the animals are hungry"), withId);
     }
 
     @Test
