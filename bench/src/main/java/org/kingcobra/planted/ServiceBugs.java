@@ -84,7 +84,14 @@ final class ServiceBugs {
                         new Edit(
                                 "org.kingcobra.bft.internal.execution.AgreedTime",
                                 "descending.get(new GroupSize(readings.size()).f())",
-                                "descending.get(0)")));
+                                "descending.get(0)")),
+                bug(
+                        "vote-at-old-time",
+                        "a replica votes for a client's command although agreed time is old",
+                        new Edit(
+                                "org.kingcobra.bft.internal.order.Voting",
+                                "freshness.mayVote() || !state.validation.holdsClients(batch)",
+                                "freshness.mayVote() || !batch.isEmpty()")));
     }
 
     static List<PlantedBug> convictions() {

@@ -107,7 +107,7 @@ class ArchitectureTest {
             runtime: backup bft client crypto execution log membership message net order pool replica state transfer verify wire
             embedded: bft client crypto execution membership net replica runtime state
             remote: backup bft client crypto embedded execution log membership message net order replica runtime state wire
-            bftsmart: bft client crypto embedded execution membership runtime
+            bftsmart: bft client crypto embedded execution membership replica runtime
             """;
 
     private final JavaClasses all = new ClassFileImporter()

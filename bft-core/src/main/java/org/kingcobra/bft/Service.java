@@ -41,6 +41,15 @@ public interface Service {
     default void onTime(Ordered cause, Context context) {}
 
     /**
+     * The earliest agreed time at which {@link #onTime} has work, in microseconds since the epoch; {@link Long#MAX_VALUE}
+     * if it has none. From then on an idle group reads its clocks as often as a busy one. It is asked after each batch, so
+     * it must be one lookup, and change nothing.
+     */
+    default long nextDueMicros() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * A client's deposit, in this service's units. A {@link org.kingcobra.bft.membership.ClientPolicy} may ask for each
      * envelope, so this must be one lookup. If it throws, the client has no deposit.
      */

@@ -248,6 +248,10 @@ final class EscrowCommands {
         return call.caller().equals(OptionalInt.of(escrow.issuer()));
     }
 
+    long nextDueMicros() {
+        return escrows.nextDeadlineMicros();
+    }
+
     void onTime(Ordered reading, Context context) {
         int coins = 0;
         for (int i = 0; i < REFUNDS_PER_TICK_MAX && coins < REFUNDED_COINS_PER_TICK_MAX; i++) {

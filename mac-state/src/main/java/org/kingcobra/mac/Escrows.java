@@ -158,6 +158,10 @@ final class Escrows {
         return escrow.locked().map(coin -> state.value((int) coin)).sum();
     }
 
+    long nextDeadlineMicros() {
+        return deadlines.first().map(due -> due.getKey().deadlineMicros).orElse(Long.MAX_VALUE);
+    }
+
     /** The escrow with the earliest deadline, if that has passed. */
     Optional<EscrowId> due(long nowMicros) {
         return deadlines

@@ -202,6 +202,12 @@ public final class Ledger implements Service, StakeRegistry {
         state.books.balance();
     }
 
+    /** The next deadline of an escrow, or end of a receipt. The reaper is in no hurry. */
+    @Override
+    public long nextDueMicros() {
+        return Math.min(escrowCommands.nextDueMicros(), transactionCommands.nextDueMicros());
+    }
+
     /**
      * Puts coins of the payer into escrow, all or none, until they are released, refunded or due.
      *

@@ -141,6 +141,10 @@ final class ReceiptBook {
                 found.subList(0, Math.min(found.size(), PAGE_RECEIPTS_MAX)), found.size() > PAGE_RECEIPTS_MAX);
     }
 
+    long nextEndMicros() {
+        return byEnd.first().map(end -> end.getKey().endMicros).orElse(Long.MAX_VALUE);
+    }
+
     /** Forgets receipts that have ended, and refunds their deposits. */
     void onTime(long nowMicros) {
         int freed = 0;

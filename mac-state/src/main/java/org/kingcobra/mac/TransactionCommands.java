@@ -72,6 +72,10 @@ final class TransactionCommands {
         return Encodings.orRefuse(JointTransaction.decode(bytes), "expected a joint transaction");
     }
 
+    long nextDueMicros() {
+        return receipts.nextEndMicros();
+    }
+
     void onTime(long nowMicros) {
         timeMicros.set(nowMicros);
         receipts.onTime(nowMicros);

@@ -35,6 +35,13 @@ class PlantedScenariosTest {
                         "time-of-one-clock",
                         "I16",
                         "counter:" + SETTINGS + ":within.clock20000:byz,1,0-ever,FALSE_TIME"),
+                // the followers of a faulty leader are paused for longer than the age limit
+                Arguments.of(
+                        "vote-at-old-time",
+                        "I16",
+                        "counter:4.8.16.1048576.1024.100000.50000.500000:4.12.1.1500000:5000000:within.clock20000:"
+                                + "byz,0,0-ever,FALSE_TIME+pause,1,300000-3500000+pause,2,300000-3500000"
+                                + "+pause,3,300000-3500000"),
                 Arguments.of("vote-counted-twice", "I10", "court:" + LONG_ENOUGH_FOR_CASES + ":within.clock20000:none"),
                 // no replica hears another for a while, and all hear the client that floods them
                 Arguments.of(

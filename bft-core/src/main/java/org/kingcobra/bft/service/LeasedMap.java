@@ -104,6 +104,10 @@ public final class LeasedMap<K, V> {
         return leases.lapsed(nowMicros, 1).stream().findFirst().map(SortKey::key);
     }
 
+    long nextLapseMicros() {
+        return leases.nextLapseMicros();
+    }
+
     void lapse(K key, Invocation call) {
         ClientId owner = owner(key).orElseThrow();
         leases.close(entries.sortKey(key));

@@ -66,6 +66,10 @@ final class ServiceTimers {
         });
     }
 
+    long nextDueMicros() {
+        return pending.first().map(timer -> timer.getKey().dueMicros()).orElse(Long.MAX_VALUE);
+    }
+
     /** Fires the timers that are due, until the budget ends. Timers that they set wait for the next clock reading. */
     void fire(Ordered reading, Context context, BooleanSupplier hasBudget) {
         long newest = lastNumber.get();

@@ -367,6 +367,15 @@ final class TypedService implements Dispatcher {
         leasedMaps.forEach(map -> lapse(map, cause, context, hasBudget));
     }
 
+    @Override
+    public long nextDueMicros() {
+        long dueMicros = Math.min(untyped.nextDueMicros(), timers.nextDueMicros());
+        for (LeasedMap<?, ?> map : leasedMaps) {
+            dueMicros = Math.min(dueMicros, map.nextLapseMicros());
+        }
+        return dueMicros;
+    }
+
     private BooleanSupplier budget() {
         long stepsBefore = work().stepsLeft();
         return () -> stepsBefore - work().stepsLeft() < DUE_STEPS_MAX;

@@ -3,6 +3,7 @@ package org.kingcobra.bft.state;
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -297,6 +298,18 @@ public final class Leases<K extends Comparable<K>> {
                 .limit(most)
                 .map(Use::key)
                 .toList();
+    }
+
+    /**
+     * The agreed time from which {@link #lapsed} has work, in microseconds since the epoch; {@link Long#MAX_VALUE} if
+     * there is no lease. A lease that was opened before the group had a time gets its date at once.
+     */
+    public long nextLapseMicros() {
+        if (uses.size() == 0) {
+            return Long.MAX_VALUE;
+        }
+        long usedMicros = uses.view().firstKey().micros;
+        return usedMicros == 0 ? 1 : LongMath.saturatedAdd(usedMicros, terms.idleMicros);
     }
 
     /** The number of leases. */

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.base.Throwables;
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
@@ -66,6 +67,7 @@ public final class ServiceHarness {
      */
     public record Failure(String service, String during, Throwable thrown) {}
 
+    private static final long OVERDUE_STEP_MICROS = 200_000;
     private static final Identity REPLICA = identity("replica 0");
     private static final Genesis GENESIS =
             new Genesis(ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]), List.of(REPLICA.id()));
@@ -250,15 +252,27 @@ public final class ServiceHarness {
         }
     }
 
-    /** Advances agreed time to a later moment, in microseconds since the epoch, by an ordered clock reading. */
+    /**
+     * Advances agreed time to a later moment, in microseconds since the epoch, by one ordered clock reading. So all timers
+     * on the way see that moment, as after an outage.
+     */
     public Reply advanceTo(long epochMicros) {
         return execute(REPLICA, CoreCommands.TAG, CoreCommands.clockReading(epochMicros));
     }
 
-    /** Lets agreed time pass, which fires the timers that fall due. It begins at the epoch. */
+    /**
+     * Lets agreed time pass, from timer to timer. So each timer, lapse or deadline on the way sees its own time, and the
+     * timers that it sets fire too. Work that is overdue continues every 200 ms, as in a group. Time begins at the epoch.
+     */
     public void advance(Duration duration) {
-        advanceTo(executor.agreedTimeMicros() + TimeUnit.MICROSECONDS.convert(duration))
-                .orThrow();
+        long endMicros = LongMath.saturatedAdd(agreedTimeMicros(), TimeUnit.MICROSECONDS.convert(duration));
+        do {
+            long dueMicros = executor.nextDueMicros();
+            long nextMicros = dueMicros > agreedTimeMicros()
+                    ? dueMicros
+                    : LongMath.saturatedAdd(agreedTimeMicros(), OVERDUE_STEP_MICROS);
+            advanceTo(Math.min(nextMicros, endMicros)).orThrow();
+        } while (agreedTimeMicros() < endMicros);
     }
 
     /**

@@ -107,7 +107,7 @@ class EventFollowerTest {
         assertEquals(List.of("a", "-a", "b"), texts(page));
         EventPage.Event<Change> erased = page.events().get(1);
         assertEquals(
-                List.of(2L, "Erased", Instant.ofEpochSecond(2)),
+                List.of(2L, "Erased", Instant.ofEpochSecond(1)),
                 List.of(erased.position().number(), erased.name(), erased.time()));
         assertEquals(List.of("b"), texts(page(after(erased.position()))));
     }

@@ -48,7 +48,9 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             new Rule(
                     "votes-are-kept",
                     "an honest replica's votes never contradict its earlier ones, and it can prove each decision that it sends"),
-            new Rule("agreed-time", "agreed time is the one that the ordered readings give"),
+            new Rule(
+                    "agreed-time",
+                    "agreed time is the one that the ordered readings give, and is fresh for each command"),
             new Rule(
                     "service-never-throws",
                     "a service refuses what it cannot do: it does not throw, and a refusal changes nothing"),

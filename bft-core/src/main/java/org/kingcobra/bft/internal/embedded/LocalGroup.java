@@ -284,6 +284,11 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         }
     }
 
+    /** Whether agreed time is fresh enough for a client's command. It is for an engine whose replicas do not check that. */
+    protected final boolean isTimeFresh() {
+        return clocks.isTimeFresh();
+    }
+
     /** Waits until the group has agreed on its first time. An interrupt does not end the wait. */
     protected void bootstrap() {
         do {

@@ -35,10 +35,18 @@ public record AgreedTime(List<Long> latestMicros, long nowMicros) {
     public AgreedTime after(int replica, long readingMicros) {
         List<Long> readings = new ArrayList<>(latestMicros);
         readings.set(replica, readingMicros);
+        return new AgreedTime(readings, Math.max(nowMicros, reachedByOneCorrect(readings)));
+    }
+
+    private static long reachedByOneCorrect(List<Long> readings) {
         List<Long> descending = new ArrayList<>(readings);
         descending.sort(Comparator.reverseOrder());
-        long reachedByOneCorrect = descending.get(new GroupSize(readings.size()).f());
-        return new AgreedTime(readings, Math.max(nowMicros, reachedByOneCorrect));
+        return descending.get(new GroupSize(readings.size()).f());
+    }
+
+    /** A voter's latest reading. After f has shrunk it is {@link #NONE}, until the time has followed the readings. */
+    long countedMicros(int voter) {
+        return reachedByOneCorrect(latestMicros) > nowMicros ? NONE : latestMicros.get(voter);
     }
 
     /** On a new configuration: keep the time, and the readings of the keys that still vote. */

@@ -145,6 +145,41 @@ public final class BatchExecutor {
         return env.state.time.get().nowMicros();
     }
 
+    /** The latest ordered reading of a voter's clock; {@link AgreedTime#NONE} if none counts for the next batch. */
+    public long readingMicros(ClientId voter) {
+        Configuration current = configuration();
+        int index = current.voters().indexOf(current.replicaIdOf(voter));
+        boolean counts = index >= 0
+                && current.number() == env.state.configurations.at(sequence).number();
+        return counts ? env.state.time.get().countedMicros(index) : AgreedTime.NONE;
+    }
+
+    /** The earliest {@link Service#nextDueMicros()} of the services in force. It changes nothing. */
+    public long nextDueMicros() {
+        long dueMicros = Long.MAX_VALUE;
+        for (int position = 0; position < env.services.count(); position++) {
+            dueMicros = Math.min(dueMicros, nextDueMicros(position));
+        }
+        return dueMicros;
+    }
+
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
+    private long nextDueMicros(int position) {
+        int mark = env.journal.mark();
+        env.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX);
+        try {
+            return env.services.at(position).nextDueMicros();
+        } catch (Throwable thrown) {
+            stopUnlessCommon(thrown);
+            env.failures.add(
+                    new ServiceFailure(env.services.name(position), "nextDueMicros after batch " + sequence, thrown));
+            return Long.MAX_VALUE;
+        } finally {
+            env.journal.undoTo(mark);
+            env.journal.work().start(Long.MAX_VALUE);
+        }
+    }
+
     /** An operation number with which any instance of a key can continue if it has nothing in flight. */
     public long firstFreeOperation(ClientId client) {
         return Math.max(env.state.clients.firstFreeOfKey(client), Limits.freshOperation(sequence));

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -106,6 +107,15 @@ public final class BatchValidation implements Validation {
     @Override
     public boolean isWithinSize(ByteString envelope) {
         return envelopes.isWithinSize(envelope);
+    }
+
+    @Override
+    public boolean holdsClients(Batch batch) {
+        return IntStream.range(0, batch.envelopes().size())
+                .anyMatch(i -> envelopes
+                        .read(batch.envelopes().get(i), batch.digests().get(i))
+                        .filter(valid -> executor.get().isReplica(valid.client()))
+                        .isEmpty());
     }
 
     @Override

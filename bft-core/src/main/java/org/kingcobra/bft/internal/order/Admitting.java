@@ -44,6 +44,7 @@ public final class Admitting {
     private final OrderState state;
     private final RequestPool pool;
     private final LeaderTimeout timeout;
+    private final TimeFreshness freshness;
     private final PeerRateLimit strangers = new PeerRateLimit(STRANGERS_PER_SECOND, 1_000_000);
 
     /** Envelopes that were executed and answered here before their request arrived, oldest first. */
@@ -52,10 +53,11 @@ public final class Admitting {
     private final PeerRateLimit overtakenAnswers;
     private long executedMicros = Long.MIN_VALUE;
 
-    Admitting(OrderState state, LeaderTimeout timeout) {
+    Admitting(OrderState state, LeaderTimeout timeout, TimeFreshness freshness) {
         this.state = state;
         this.pool = state.pool;
         this.timeout = timeout;
+        this.freshness = freshness;
         this.overtakenAnswers = new PeerRateLimit(OVERTAKEN_ANSWERED_MAX, 10 * state.settings.leaderTimeoutMicros());
     }
 
@@ -135,10 +137,13 @@ public final class Admitting {
                 : Batch.of(Lists.transform(requests, Request::envelope), Lists.transform(requests, Request::digest));
     }
 
-    /** The leader's batch for a sequence. It is empty if no envelope may be proposed now. */
+    /**
+     * The leader's batch for a sequence. It is empty if no envelope may be proposed now. While agreed time is old, only the
+     * replicas' envelopes may be (rule 12).
+     */
     Batch nextBatch(long sequence) {
         while (true) {
-            List<Request> taken = pool.take(sequence);
+            List<Request> taken = freshness.mayPropose() ? pool.take(sequence) : pool.takeOfReplicas(sequence);
             Batch batch = taken.isEmpty() ? Batch.EMPTY : state.validation.proposable(batchOf(taken));
 
             Set<Digest> kept = new LinkedHashSet<>(batch.digests());

@@ -52,6 +52,7 @@ final class Instance {
     private Optional<Certificate> decision = Optional.empty();
     private boolean logged;
     private long votedMicros;
+    private Optional<Proposal> awaitingTime = Optional.empty();
 
     Instance(long sequence) {
         this.sequence = sequence;
@@ -64,6 +65,15 @@ final class Instance {
     /** The proposal of a regency, if it has one. */
     Optional<Proposal> proposal(long regency) {
         return proposal.filter(made -> made.regency() == regency);
+    }
+
+    /** Whether the current proposal is valid, and its WRITE has had to wait for a fresh agreed time. */
+    boolean awaitsTime() {
+        return awaitingTime.isPresent() && awaitingTime.equals(proposal);
+    }
+
+    void awaitTime() {
+        awaitingTime = proposal;
     }
 
     /** The certificate of the value that a SYNC chose. Its signers hold the batch. */

@@ -28,6 +28,7 @@ public final class OrderingReplica {
     private final OrderState state;
     private final LeaderTimeout timeout;
     private final LeaderTerm term;
+    private final TimeFreshness freshness;
 
     private final Admitting admitting;
     private final LeaderChange leaderChange;
@@ -54,10 +55,11 @@ public final class OrderingReplica {
     public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
         state = new OrderState(replica, settings, validation, incarnation);
         timeout = new LeaderTimeout(settings);
-        admitting = new Admitting(state, timeout);
+        freshness = new TimeFreshness(timeout::timeoutMicros);
+        admitting = new Admitting(state, timeout, freshness);
         term = new LeaderTerm(state, timeout);
         leaderChange = new LeaderChange(state, timeout, term);
-        voting = new Voting(state, leaderChange);
+        voting = new Voting(state, leaderChange, freshness);
         proposing = new Proposing(state, admitting, voting, leaderChange, term);
         checkpoints = new Checkpoints(state, timeout);
         retransmission = new Retransmission(state, leaderChange, checkpoints);
@@ -308,6 +310,16 @@ public final class OrderingReplica {
             retransmission.onRestored();
             stepDownIfLedBefore();
         }
+    }
+
+    /** The rule that holds commands back while agreed time is old. The caller gives it the clocks and the state. */
+    public TimeFreshness freshness() {
+        return freshness;
+    }
+
+    /** The current leader timeout, with its doublings. */
+    public long leaderTimeoutMicros() {
+        return timeout.timeoutMicros();
     }
 
     /** The mark for the answer to a fast read; empty while this replica must not answer. */

@@ -35,6 +35,11 @@ public interface Validation {
         return true;
     }
 
+    /** Whether a valid batch holds an envelope that no replica has signed. Such a batch needs a fresh agreed time. */
+    default boolean holdsClients(Batch batch) {
+        return !batch.isEmpty();
+    }
+
     /** The index of the batch's first envelope that is not signed under the key that it names. */
     int forgedEnvelope(Batch batch);
 

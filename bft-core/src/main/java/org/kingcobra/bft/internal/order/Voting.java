@@ -27,15 +27,17 @@ final class Voting {
 
     private final OrderState state;
     private final LeaderChange leaderChange;
+    private final TimeFreshness freshness;
 
     /** Whether a wait for the last votes has timed out, and no later ones have arrived in time. */
     private boolean areLastVotesLate;
 
     private long nextWakeMicros = Long.MAX_VALUE;
 
-    Voting(OrderState state, LeaderChange leaderChange) {
+    Voting(OrderState state, LeaderChange leaderChange, TimeFreshness freshness) {
         this.state = state;
         this.leaderChange = leaderChange;
+        this.freshness = freshness;
     }
 
     /** Applies the rules below to every sequence that is not delivered. */
@@ -78,7 +80,7 @@ final class Voting {
             return;
         }
         // A SYNC's choice is not judged again: a correct replica has judged it, or it is the empty batch.
-        if (!proposal.orElseThrow().isBySync() && !isValid(instance, batch.get())) {
+        if (!proposal.orElseThrow().isBySync() && !isValidAndTimely(instance, batch.get())) {
             return;
         }
         Vote write = state.sign(
@@ -87,6 +89,22 @@ final class Voting {
         instance.writes.add(write);
         state.emit(new Effect.Append(new LogRecord.Wrote(write, batch.get())));
         state.broadcast(new Message.VoteMessage(write));
+    }
+
+    /**
+     * On a valid batch with a client's command, while agreed time is old: wait. An earlier batch may bring the readings.
+     * Otherwise the leader timeout expires (rule 12).
+     */
+    private boolean isValidAndTimely(Instance instance, Batch batch) {
+        if (instance.awaitsTime()) {
+            return freshness.mayVote();
+        } else if (!isValid(instance, batch)) {
+            return false;
+        } else if (freshness.mayVote() || !state.validation.holdsClients(batch)) {
+            return true;
+        }
+        instance.awaitTime();
+        return false;
     }
 
     /** On an invalid batch: replace the leader. If the batch holds a forged envelope: report the leader too (rule 18). */

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.pool;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +161,21 @@ public final class RequestPool {
             }
         }
         lastPeer = batch.isEmpty() ? lastPeer : slot.map(Map.Entry::getKey).orElse(-1);
+        return batch;
+    }
+
+    /** The leader's next batch while the clients must wait: one envelope of each replica, the oldest first. */
+    public List<Request> takeOfReplicas(long sequence) {
+        List<Request> batch = new ArrayList<>();
+        long batchBytes = 0;
+        for (Pending own : queue.firstOfReplicas().stream()
+                .sorted(Comparator.comparingLong(Pending::arrival))
+                .toList()) {
+            batchBytes += own.request().envelope().size();
+            if (batch.isEmpty() || (batch.size() < batchEnvelopesMax && batchBytes <= batchBytesMax)) {
+                proposeOutOfTurn(batch, own.request(), sequence);
+            }
+        }
         return batch;
     }
 

@@ -263,6 +263,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private void load() throws IOException {
         Digest history = boots.history().orElseThrow();
         replica.replies().enter(history);
+        clock.beforeStart();
         replica.start();
         replica.awaitReplay();
         setAsideVotes =

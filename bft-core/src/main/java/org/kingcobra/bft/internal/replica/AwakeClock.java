@@ -25,6 +25,11 @@ final class AwakeClock {
         return lastMicros - pausedMicros;
     }
 
+    /** The time of the last event by the shell's clock, pauses included. */
+    long shellMicros() {
+        return lastMicros;
+    }
+
     /**
      * Notes that the replica may sleep until this clock shows the given time. Returns that time by the shell's clock.
      */

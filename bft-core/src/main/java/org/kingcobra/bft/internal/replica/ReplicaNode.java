@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.order.Effect;
 import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.replica.Boot.Rosters;
 import org.kingcobra.bft.internal.transfer.Snapshot;
@@ -113,6 +114,7 @@ public final class ReplicaNode {
         announcing.read(executor);
         accusing.read(executor);
         answers = new AnswerLog(boot.incarnation().records(), executor.sequence(), barrier);
+        readTime();
         checkpoints = new CheckpointStates(config.transfer().chunkBytes());
         schedule = new CheckpointSchedule(config.order(), executor.pageBytes());
         boot.snapshot().ifPresent(transfer::keep);
@@ -120,7 +122,7 @@ public final class ReplicaNode {
         backups = new BackupServer(order, transfer);
         reads = new PendingReads(
                 this::host,
-                () -> transfer.hasArchive() ? order.readMark() : Optional.empty(),
+                () -> transfer.hasArchive() && order.freshness().mayVote() ? order.readMark() : Optional.empty(),
                 config.order().leaderTimeoutMicros());
     }
 
@@ -134,6 +136,11 @@ public final class ReplicaNode {
             performTransfer(transfer.start(nowMicros));
         }
         handle(new Event.Tick());
+    }
+
+    /** A look at the wall clock, about once a period. It may come before {@link #start} (rule 12). */
+    public void clockRead(TimeFreshness.Sample sample) {
+        order.freshness().onSample(sample);
     }
 
     /** A message from an authenticated peer. Returns the reason if it was refused. */
@@ -287,6 +294,7 @@ public final class ReplicaNode {
 
     /** An unordered read. It is answered now, or in a later {@link #settle} (rule 15). */
     public void read(PendingReads.ReadRequest request, long atMicros) {
+        order.freshness().at(atMicros);
         reads.add(request, atMicros);
     }
 
@@ -422,6 +430,7 @@ public final class ReplicaNode {
     }
 
     private void run() {
+        order.freshness().at(clock.shellMicros());
         if (!linkChanges.isEmpty() && !barrier.isStuck()) {
             events.addAll(linkChanges.values());
             linkChanges.clear();
@@ -573,6 +582,14 @@ public final class ReplicaNode {
         reconfiguring.read(executor);
         announcing.read(executor);
         accusing.read(executor);
+        readTime();
+    }
+
+    private void readTime() {
+        order.freshness()
+                .onState(
+                        executor.agreedTimeMicros(),
+                        executor.readingMicros(config.replica().identity().id()));
     }
 
     private void scheduleAfter(Snapshot state) {

@@ -15,8 +15,11 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.AgreedTime;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.runtime.ReplicaHandle.StateTime;
+import org.kingcobra.bft.internal.order.TimeFreshness;
+import org.kingcobra.bft.internal.replica.ClockSchedule;
+import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaClocks {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaClocks.class);
-
-    /** An idle group reads its clocks this many periods apart. */
-    static final int IDLE_PERIODS = 10;
 
     private static final long TIMER_MILLIS_MIN = 50;
 
@@ -48,6 +48,11 @@ public final class ReplicaClocks {
     private final long periodNanos;
     private final long confirmedMicros;
     private final boolean isInFolder;
+    private final ClockSchedule schedule;
+
+    /** The rule for an engine that cannot apply it to its votes. It is its own lock. */
+    private final TimeFreshness freshness;
+
     private Standing standing = Standing.PLAUSIBLE;
     private String problem = "";
     private volatile boolean isReplaying;
@@ -60,29 +65,72 @@ public final class ReplicaClocks {
         this.confirmedMicros = options.settings().confirmedEpochMicros();
         this.isInFolder = options.folder().isPresent();
         this.periodNanos = TimeUnit.MILLISECONDS.toNanos(options.clockPeriodMillis());
+        this.schedule = new ClockSchedule(periodMicros(), micros(lastReportNanos));
+        long leaderTimeoutMicros =
+                TimeUnit.MILLISECONDS.toMicros(options.settings().leaderTimeoutMillis());
+        this.freshness = new TimeFreshness(() -> leaderTimeoutMicros);
+    }
+
+    /** The period in which the timer really runs; 0 for a manual clock. */
+    private long periodMicros() {
+        return periodNanos == 0 ? 0 : Math.max(micros(periodNanos), TimeUnit.MILLISECONDS.toMicros(TIMER_MILLIS_MIN));
+    }
+
+    private static long micros(long nanos) {
+        return TimeUnit.NANOSECONDS.toMicros(nanos);
     }
 
     /**
-     * Reports the clocks once a period under load, and every {@link #IDLE_PERIODS} periods otherwise. It reports
-     * nothing while earlier readings are in flight, or if the group is closing.
+     * Reads the clock once a period, and reports it when the {@link ClockSchedule} says so. It reports nothing while
+     * earlier readings are in flight, or if the group is closing.
      */
     public void onTimer(long nowNanos) {
-        boolean isUnderWay = !lastReport.stream().allMatch(CompletableFuture::isDone);
         if (periodNanos == 0 || nowNanos - lastReportNanos < periodNanos) {
             return;
         }
-        if (isUnderWay) {
-            var unused = readClock(); // The metric shows how agreed time falls behind.
+        long readingMicros = readClock();
+        if (!lastReport.stream().allMatch(CompletableFuture::isDone)) {
             return;
         }
         boolean worked = false;
         for (ReplicaHandle replica : replicas) {
             worked |= replica.pollClientActivity();
         }
-        if (worked || isReplaying || nowNanos - lastReportNanos >= periodNanos * IDLE_PERIODS) {
+        if (isReplaying || schedule.isDue(micros(nowNanos), readingMicros, newestState(), worked)) {
             lastReportNanos = nowNanos;
-            reportNowUnlessClosed();
+            schedule.reported(micros(nowNanos), readingMicros);
+            reportUnlessClosed(readingMicros);
         }
+    }
+
+    /** Gives the replicas a first look at the clock before they start, so that none votes without one. */
+    public void beforeStart() {
+        sample(clock.getAsLong());
+    }
+
+    private void sample(long epochMicros) {
+        TimeFreshness.Sample sample = new TimeFreshness.Sample(epochMicros, RunningReplica.nowMicros(), periodMicros());
+        replicas.forEach(replica -> replica.clockSampled(sample));
+        synchronized (freshness) {
+            freshness.onSample(sample);
+        }
+    }
+
+    /** Whether a correct leader would propose a client's command now. */
+    public boolean isTimeFresh() {
+        long agreedMicros = newestState().agreedMicros();
+        synchronized (freshness) {
+            freshness.at(RunningReplica.nowMicros());
+            freshness.onState(agreedMicros, AgreedTime.NONE);
+            return freshness.mayPropose();
+        }
+    }
+
+    private StateTime newestState() {
+        return replicas.stream()
+                .map(ReplicaHandle::stateTime)
+                .max(Comparator.comparingLong(StateTime::sequence))
+                .orElseThrow();
     }
 
     /** Starts the timer, unless the clock is manual. It may block, because it reads the program's clock. */
@@ -95,15 +143,23 @@ public final class ReplicaClocks {
     }
 
     public void reportNowUnlessClosed() {
+        reportUnlessClosed(readClock());
+    }
+
+    private void reportUnlessClosed(long readingMicros) {
         try {
-            lastReport = reportNow();
+            lastReport = report(readingMicros);
         } catch (GroupClosedException | GroupStoppedException e) {
             LOG.debug("the group ended before its replicas could report their clocks");
         }
     }
 
     public List<CompletableFuture<Reply>> reportNow() {
-        ByteString reading = CoreCommands.clockReading(readClock());
+        return report(readClock());
+    }
+
+    private List<CompletableFuture<Reply>> report(long readingMicros) {
+        ByteString reading = CoreCommands.clockReading(readingMicros);
         return replicas.stream()
                 .filter(ReplicaHandle::isRunning)
                 .map(replica -> replica.submitAsReplica(reading))
@@ -124,10 +180,7 @@ public final class ReplicaClocks {
     private long readClock() {
         long loggedSequence =
                 replicas.stream().mapToLong(ReplicaHandle::executed).max().orElse(0);
-        StateTime newest = replicas.stream()
-                .map(ReplicaHandle::stateTime)
-                .max(Comparator.comparingLong(StateTime::sequence))
-                .orElseThrow();
+        StateTime newest = newestState();
         long agreedMicros = newest.agreedMicros();
         long readingMicros = clock.getAsLong();
         long knownMicros = agreedMicros > 0 ? agreedMicros : firstKnownMicros(readingMicros);
@@ -144,7 +197,9 @@ public final class ReplicaClocks {
                 isWithheld ? Standing.WITHHELD : isBehind ? Standing.BEHIND : Standing.PLAUSIBLE,
                 readingMicros,
                 knownMicros);
-        return isWithheld ? knownMicros : readingMicros;
+        long reportedMicros = isWithheld ? knownMicros : readingMicros;
+        sample(reportedMicros);
+        return reportedMicros;
     }
 
     /** A new group has no time to compare with. If it lasts beyond this process, the machine's clock checks the program's. */

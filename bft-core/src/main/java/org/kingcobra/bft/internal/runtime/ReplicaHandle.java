@@ -7,6 +7,8 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.order.TimeFreshness;
+import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -25,13 +27,6 @@ public interface ReplicaHandle {
     /** A replica's group, id and key. */
     record Self(Genesis genesis, int replicaId, Identity identity) {}
 
-    /** The last batch of a state, and its agreed time, which is 0 until the group has agreed on one. */
-    record StateTime(long sequence, long agreedMicros) {
-        static StateTime of(BatchExecutor executor) {
-            return new StateTime(executor.sequence(), executor.agreedTimeMicros());
-        }
-    }
-
     int replicaId();
 
     ReplySender replies();
@@ -45,9 +40,8 @@ public interface ReplicaHandle {
     /** Reads the state between two batches. The view must neither change nor keep it. */
     <R> R inspect(Function<BatchExecutor, R> view);
 
-    default StateTime stateTime() {
-        return inspect(StateTime::of);
-    }
+    /** The times of its newest state. It never waits for the replica's thread. */
+    StateTime stateTime();
 
     /** The sequence of the last executed batch. */
     long executed();
@@ -57,6 +51,9 @@ public interface ReplicaHandle {
 
     /** Records a reading of the replica's clock. A withheld reading is not reported to the group. */
     default void clockRead(long epochMicros, boolean isWithheld) {}
+
+    /** Gives the replica the time that it would report now, so that it can judge the age of agreed time. */
+    default void clockSampled(TimeFreshness.Sample sample) {}
 
     /** Reports that the link to another replica has closed. */
     default void unlinked(int peer) {}

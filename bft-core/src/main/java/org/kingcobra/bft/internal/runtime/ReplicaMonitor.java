@@ -20,8 +20,8 @@ import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
-import org.kingcobra.bft.internal.runtime.ReplicaHandle.StateTime;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
@@ -62,7 +62,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private final Stopwatches accepted = new Stopwatches();
     private volatile Health health = Health.STARTING;
     private volatile long sampledMicros = NEVER;
-    private volatile StateTime time = new StateTime(0, 0);
+    private volatile StateTime time = StateTime.NONE;
     private volatile long readingMicros;
     private volatile int executingEnvelopes;
     private volatile boolean isClockWithheld;

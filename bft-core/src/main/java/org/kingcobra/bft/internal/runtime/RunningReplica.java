@@ -47,7 +47,9 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.net.NetworkDriver;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.replica.Boot;
+import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.replica.ForkException;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
@@ -103,6 +105,7 @@ public final class RunningReplica implements ReplicaHandle {
     private volatile boolean hasServedClient;
     private volatile long executedSequence;
     private volatile long ownOperation = 1;
+    private volatile TimeFreshness.Sample clockSample = new TimeFreshness.Sample(0, 0, 0);
 
     /** @param network the event loop that the replica's thread runs between two turns */
     public RunningReplica(Self self, ReplicaSetup setup, Links links, NetworkDriver network) {
@@ -341,7 +344,6 @@ public final class RunningReplica implements ReplicaHandle {
         return wasActive;
     }
 
-    /** Never waits for the replica's thread. */
     @Override
     public StateTime stateTime() {
         return monitor.stateTime();
@@ -350,6 +352,12 @@ public final class RunningReplica implements ReplicaHandle {
     @Override
     public void clockRead(long epochMicros, boolean isWithheld) {
         monitor.clockRead(epochMicros, isWithheld);
+    }
+
+    /** The replica's thread takes the sample in its next turn. */
+    @Override
+    public void clockSampled(TimeFreshness.Sample sample) {
+        clockSample = sample;
     }
 
     private Loop loop() {
@@ -387,6 +395,7 @@ public final class RunningReplica implements ReplicaHandle {
         private ReplicaNode node;
         private Map<Integer, ClientId> peerKeys = Map.of();
         private boolean isHandingOver;
+        private TimeFreshness.@Nullable Sample takenSample;
         private long describedConfiguration = -1;
         private volatile boolean isAlive = true;
         private volatile boolean isClosing;
@@ -549,6 +558,7 @@ public final class RunningReplica implements ReplicaHandle {
         private void step(Runnable action) {
             lock.lock();
             try {
+                takeClockSample();
                 action.run();
             } catch (ArchiveException e) {
                 reboot(e);
@@ -562,6 +572,14 @@ public final class RunningReplica implements ReplicaHandle {
             }
         }
 
+        private void takeClockSample() {
+            TimeFreshness.Sample newest = clockSample;
+            if (!newest.equals(takenSample)) {
+                takenSample = newest;
+                node.clockRead(newest);
+            }
+        }
+
         /** A batch has met a lost archive file and is half executed. The replica starts from its disk, and fetches the file first. */
         private void reboot(ArchiveException cause) {
             if (!node.host().archive().hasLost()) {
@@ -572,6 +590,7 @@ public final class RunningReplica implements ReplicaHandle {
             Boot start = disk.start(config);
             start.repairs().forEach(this::damaged);
             node = new ReplicaNode(config, this, start);
+            node.clockRead(clockSample);
             node.start(nowMicros());
         }
 

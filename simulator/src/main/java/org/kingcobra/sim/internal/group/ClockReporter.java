@@ -5,6 +5,9 @@ import java.util.List;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.order.TimeFreshness;
+import org.kingcobra.bft.internal.replica.ClockSchedule;
+import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.SimEvent.ClockSent;
@@ -13,25 +16,25 @@ import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * Sends a replica's clock readings to the group, with the replica as the client. It sends one each period while there
- * is work, and fewer while there is none. It waits for no reply, because the next reading replaces a lost one.
+ * Sends a replica's clock readings to the group, with the replica as the client. The {@link ClockSchedule}
+ * says when. It waits for no reply, because the next reading replaces a lost one.
  */
 final class ClockReporter {
-    private static final int IDLE_PERIODS = 10;
-
     private final SimGroup group;
     private final int replicaId;
     private final SimClock clock;
+    private final ClockSchedule schedule;
 
     private long lastOperation;
     private long lastReading = Long.MIN_VALUE;
     private boolean hasWorked;
-    private int idlePeriods;
+    private long periods;
 
     ClockReporter(SimGroup group, int replicaId) {
         this.group = group;
         this.replicaId = replicaId;
         this.clock = group.clock(replicaId);
+        this.schedule = new ClockSchedule(periodMicros(), 0);
     }
 
     private Identity identity() {
@@ -51,15 +54,35 @@ final class ClockReporter {
         hasWorked = true;
     }
 
+    /** Shows a starting replica its clock. Returns whether agreed time is so old that it must {@link #report} at once. */
+    boolean start(ReplicaNode node) {
+        long epochMicros = sample(node);
+        return isOn() && schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.host()), false);
+    }
+
+    /** A Byzantine replica ignores the age of agreed time. */
+    private long sample(ReplicaNode node) {
+        long epochMicros = group.session().epochMicros(clock.nowMicros());
+        long judgedMicros = group.isByzantine(replicaId) ? Long.MIN_VALUE : epochMicros;
+        node.clockRead(new TimeFreshness.Sample(judgedMicros, clock.nowMicros(), periodMicros()));
+        return epochMicros;
+    }
+
     /** A period has passed. */
     void tick(ReplicaNode node) {
-        idlePeriods++;
-        boolean isDue = hasWorked || idlePeriods >= IDLE_PERIODS;
+        periods++;
+        report(node);
+    }
+
+    /** Sends a reading, if one is due. */
+    void report(ReplicaNode node) {
+        long epochMicros = sample(node);
+        boolean isDue = schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.host()), hasWorked);
         if (isDue && node.takesPart() && clock.nowMicros() > lastReading) {
-            idlePeriods = 0;
+            schedule.reported(periods * periodMicros(), epochMicros);
             hasWorked = false;
             lastReading = clock.nowMicros();
-            send(node, group.session().epochMicros(lastReading));
+            send(node, epochMicros);
         }
     }
 

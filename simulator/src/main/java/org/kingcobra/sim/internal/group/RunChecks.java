@@ -25,6 +25,7 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.Checks;
 import org.kingcobra.sim.internal.check.FairShares;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
+import org.kingcobra.sim.internal.check.FreshTime;
 import org.kingcobra.sim.internal.check.FullTerms;
 import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.check.RunContext.ReplicaView;
@@ -65,8 +66,19 @@ final class RunChecks implements Observer {
                         .addAll(group.session().invariants(findings, order))
                         .add(new FullTerms(context, calm, findings))
                         .add(new FairShares(context, calm, findings))
+                        .add(new FreshTime(context, clocks(), findings))
                         .add(new ServiceExceptions(group.workload()::expects, findings))
                         .build());
+    }
+
+    private FreshTime.Clocks clocks() {
+        return new FreshTime.Clocks(
+                group.deployment().clockMicros(),
+                group.session().epochMicros(0),
+                replicaId -> group.replica(replicaId)
+                        .order()
+                        .map(OrderingReplica::leaderTimeoutMicros)
+                        .orElse(0L));
     }
 
     /** The violations so far. */

@@ -169,7 +169,11 @@ final class SimReplica {
             isTickDue = false;
             highestAccepted = 0;
             replies.restart();
+            boolean isTimeOld = clockReporter.start(node());
             handle(ReplicaNode::start);
+            if (isTimeOld) {
+                offer(() -> clockReporter.report(node()));
+            }
             reportClockLater(runs);
             IntStream.range(0, group.replicaCount())
                     .filter(other -> other != replicaId) // A new process has new links.
@@ -560,6 +564,11 @@ final class SimReplica {
         @Override
         public boolean isWithinSize(ByteString envelope) {
             return rules.isWithinSize(envelope);
+        }
+
+        @Override
+        public boolean holdsClients(Batch batch) {
+            return rules.holdsClients(batch);
         }
 
         @Override

@@ -33,13 +33,22 @@ final class BftSmartGroup extends LocalGroup<BftSmartReplica> {
     @Override
     public void submitToAll(ByteString envelope) {
         setTimer();
-        engine.submit(envelope);
+        if (mayBeOrdered(envelope)) {
+            engine.submit(envelope);
+        }
     }
 
     @Override
     public void submitTo(int replica, ByteString envelope) {
         setTimer();
-        engine.submit(replica, envelope);
+        if (mayBeOrdered(envelope)) {
+            engine.submit(replica, envelope);
+        }
+    }
+
+    /** While agreed time is old, only the replicas' envelopes reach the engine. A client repeats its own (rule 12). */
+    private boolean mayBeOrdered(ByteString envelope) {
+        return isTimeFresh() || replicas().get(0).isOfReplica(envelope);
     }
 
     @Override

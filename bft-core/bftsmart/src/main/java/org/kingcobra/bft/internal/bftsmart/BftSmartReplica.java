@@ -24,6 +24,7 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.runtime.FailureLog;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
@@ -31,6 +32,7 @@ import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle;
 import org.kingcobra.bft.internal.runtime.ReplySender;
 import org.kingcobra.bft.internal.runtime.ServiceThread;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -43,6 +45,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
     private static final Duration VERIFIED_KEPT = Duration.ofSeconds(30);
 
     private final int replicaId;
+    private final List<ClientId> replicaKeys;
     private final ReplySender replies;
     private final FailureLog failures;
     private final EnvelopeCheck check;
@@ -58,10 +61,12 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
     private volatile Runnable stopListener = () -> {};
     private volatile @Nullable GroupClient client;
     private volatile long executedSequence;
+    private volatile StateTime time = StateTime.NONE;
 
     BftSmartReplica(Self self, List<Mount> mounts, Links links) {
         Genesis genesis = self.genesis();
         this.replicaId = self.replicaId();
+        this.replicaKeys = genesis.replicas();
         this.replies = new ReplySender(self, links);
         this.failures = new FailureLog(genesis.groupId(), replicaId, FailureLog.LOG);
         this.services = new ServiceThread(replicaId);
@@ -92,6 +97,14 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         Optional<Envelope> valid = check.check(bytes).toOptional();
         valid.ifPresent(envelope -> verified.put(digest, envelope));
         return valid.isPresent();
+    }
+
+    /** Whether a replica has signed the envelope. */
+    boolean isOfReplica(ByteString envelope) {
+        return check.check(envelope)
+                .toOptional()
+                .filter(valid -> replicaKeys.contains(valid.client()))
+                .isPresent();
     }
 
     /** An ordered envelope leaves the cache. */
@@ -125,7 +138,9 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
 
     private Execution execute(DecidedBatch batch) {
         synchronized (executor) {
-            return executor.apply(batch);
+            Execution execution = executor.apply(batch);
+            time = StateTime.of(executor);
+            return execution;
         }
     }
 
@@ -188,6 +203,11 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
     @Override
     public ReplySender replies() {
         return replies;
+    }
+
+    @Override
+    public StateTime stateTime() {
+        return time;
     }
 
     @Override

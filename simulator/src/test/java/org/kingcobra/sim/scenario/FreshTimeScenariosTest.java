@@ -1,0 +1,53 @@
+package org.kingcobra.sim.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.internal.group.TestCluster;
+import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.report.SimReport;
+
+/** Outages of 3 s, where the age limit of agreed time is 0.5 s. The invariant I16 judges each command. */
+class FreshTimeScenariosTest {
+    private static final String GROUP =
+            "v2:4:1:counter:4.8.16.1048576.1024.100000.50000.500000:" + "4.12.1.1500000:5000000:within.clock20000:";
+
+    private static void holds(String faults) {
+        for (int seed = 0; seed < TestCluster.seeds(10); seed++) {
+            Scenario scenario = Scenario.parse(GROUP + faults).withSeed(seed);
+            SimReport report = Simulation.run(scenario);
+            assertEquals(List.of(), report.violations(), scenario.toString());
+            assertTrue(report.marks().has(Mark.TIME_AGREED));
+        }
+    }
+
+    @Test
+    void aCommandSeesAFreshTimeAfterTheQuorumWasLost() {
+        holds("crash,2,500000+crash,3,500000+restart,2,3500000,KILLED+restart,3,3500000,KILLED");
+    }
+
+    @Test
+    void aCommandSeesAFreshTimeAfterTheWholeGroupRestarts() {
+        holds("crash,0,500000+crash,1,500000+crash,2,500000+crash,3,500000+restart,0,3500000,KILLED"
+                + "+restart,1,3500000,KILLED+restart,2,3500000,KILLED+restart,3,3500000,KILLED");
+    }
+
+    /** A Byzantine leader proposes commands at any time. It gets no readings if it drops requests. */
+    @ParameterizedTest
+    @ValueSource(strings = {"FALSE_TIME", "DROPS_REQUESTS", "CENSOR"})
+    void aFaultyLeaderCannotOrderACommandBeforeTheReadings(String behaviour) {
+        holds("byz,0,0-ever," + behaviour + "+pause,1,300000-3500000+pause,2,300000-3500000+pause,3,300000-3500000");
+    }
+
+    /** Every correct replica is needed for each quorum, and their clocks are hours apart. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void clocksThatDifferByHoursDelayNoCommandForGood(int fastest) {
+        holds("byz,3,0-ever,SILENT+skew," + fastest + ",1000-2000,0,7200000000+skew,2,1000-2000,0,3600000000");
+    }
+}
