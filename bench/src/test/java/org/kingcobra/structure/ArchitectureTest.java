@@ -86,7 +86,7 @@ class ArchitectureTest {
             schema: state
             bft: crypto membership schema state
             admin: bft crypto membership state
-            typed: bft schema state
+            typed: bft schema state text
             service: bft schema state typed
             time: bft schema service state
             idempotency: bft schema service state
