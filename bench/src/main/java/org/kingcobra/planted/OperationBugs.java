@@ -113,6 +113,34 @@ final class OperationBugs {
                         new Edit(
                                 INTERNAL + "replica.BootPoll",
                                 "return record.getWitnessed(replicaId).isEmpty()",
-                                "return !record.getWitnessed(replicaId).equals(token)")));
+                                "return !record.getWitnessed(replicaId).equals(token)")),
+                bug(
+                        "founding-proof-not-verified",
+                        "a peer's proof of a founding is decoded, but not verified",
+                        new Edit(
+                                INTERNAL + "replica.Startup",
+                                "isVerified(shown) || shown.isValid(self.genesis(), self.signatures())",
+                                "true")),
+                bug(
+                        "one-announcer-makes-a-history",
+                        "a replica joins a history that a single peer announces without a proof",
+                        new Edit(
+                                INTERNAL + "replica.Announcements",
+                                "candidate.proof.isPresent() || hasCorrectAnnouncer(candidate, group)",
+                                "true")),
+                bug(
+                        "first-proof-wins",
+                        "a replica joins the first proven history, before its other peers have answered",
+                        new Edit(
+                                INTERNAL + "replica.Startup",
+                                "hasWaited || announcements.hasCorrectAnnouncer(candidate, group)",
+                                "true")),
+                bug(
+                        "non-founder-votes-at-once",
+                        "a replica whose token is not in a founding votes there as its first incarnation",
+                        new Edit(
+                                INTERNAL + "replica.BootPoll",
+                                "if (confirming > voters.f()) {",
+                                "if (confirming >= 0) {")));
     }
 }

@@ -74,6 +74,9 @@ public final class Simulation {
                 .plan(plan)
                 .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload))
                 .build();
+        if (drawn.deployment().hasEmptyFolders()) {
+            drawn = drawn.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));
+        }
         return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0 ? FaultFreeRuns.of(drawn) : drawn;
     }
 

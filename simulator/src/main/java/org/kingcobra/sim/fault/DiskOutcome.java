@@ -18,7 +18,12 @@ public enum DiskOutcome {
     /** The disk is empty. */
     LOST_DIRECTORY(Memory.GONE),
     /** The disk holds the synced data, and is full until the faults end. */
-    FULL(Memory.WHOLE);
+    FULL(Memory.WHOLE),
+    /**
+     * The disk holds a copy from a drawn earlier time. Only replicas that begin with empty folders are copied. Without a
+     * copy, the disk holds the synced data.
+     */
+    OLD_COPY(Memory.PERHAPS_LESS_THAN_IT_SEEMS);
 
     /** The votes that the replica still has. */
     private enum Memory {

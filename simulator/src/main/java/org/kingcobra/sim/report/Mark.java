@@ -36,6 +36,13 @@ public enum Mark {
     FIRST_BOOT_CONFIRMED,
     /** Such a replica has learnt from its peers that it may have voted before. */
     LATER_BOOT_RECOGNISED,
+    /** A confirmed first boot has met a history in which another folder of its replica may have voted. */
+    FIRST_BOOT_WITHDRAWN,
+    /** A starting replica has refused a false proof of a founding, or a malformed message of one. */
+    FALSE_START_REFUSED,
+    /** A peer has shown a replica a vote that its old copy of a folder lacks. */
+    OUTDATED_FOLDER_SET_ASIDE,
+    STOPPED_BESIDE_ANOTHER_HISTORY,
     /** A replica restarted with a newer format version. */
     UPGRADED,
     /** A service switched to a new version, which all voters may have announced. */

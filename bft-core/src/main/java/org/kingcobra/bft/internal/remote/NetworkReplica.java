@@ -1,12 +1,11 @@
 package org.kingcobra.bft.internal.remote;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -17,13 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
@@ -46,9 +45,12 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.net.NetworkThreads;
 import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
+import org.kingcobra.bft.internal.replica.BootRecords;
+import org.kingcobra.bft.internal.replica.Startup;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.HeapShares;
@@ -62,6 +64,7 @@ import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.runtime.Workers;
+import org.kingcobra.bft.internal.wire.BootRecord;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHistory;
@@ -77,8 +80,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life cycle of one replica on the network: its folder, its port, its first boot, its history, its clock and its
- * stop.
+ * The life cycle of one replica on the network: its folder, its port, its clock and its stop. {@link Startup} decides how
+ * it starts, and this class carries the events and performs the effects.
  */
 final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkReplica.class);
@@ -92,8 +95,11 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     final ReplicaEndpoint endpoint;
     private final RunningReplica replica;
-    private final BootWitness boots;
-    private final HistoryWatch histories;
+    private final BootFile boots;
+
+    /** Guarded by this object. */
+    private final Startup startup;
+
     private final ReplicaDisk disk;
     private final UnaryOperator<Links> wrapper;
     private final ReplicaClocks clock;
@@ -104,14 +110,11 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private final AtomicBoolean isStopping = new AtomicBoolean();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    /** The newest vote of this replica that each peer has shown, until it is compared with the log. */
-    private final Map<Integer, Certificate> shownVotes = new ConcurrentHashMap<>();
-
     /** The newest vote of each peer in the files that this replica has set aside. */
     private volatile Map<Integer, Certificate> setAsideVotes = Map.of();
 
-    /** When the peers could first connect. */
-    private volatile long startNanos;
+    /** As of the last step of the start, for the event loop. */
+    private volatile Set<Integer> foreignPeers = Set.of();
 
     /** Whether the peers have had their chance to show that its folder is outdated. Until then it orders nothing. */
     private volatile boolean isCleared;
@@ -133,7 +136,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             ReplicaSetup setup,
             ConnectionLimits limits,
             TlsContexts tls,
-            BootWitness boots,
+            BootFile boots,
             UnaryOperator<Links> wrapper,
             EngineSettings engine) {
         this.wrapper = wrapper;
@@ -148,8 +151,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         this.replica = endpoint.replica;
 
         this.disk = setup.disk();
-        this.histories = new HistoryWatch(
-                member, boots, setup.order(), (peer, message) -> endpoint.send(peer, FrameKind.FOUNDING, message));
+        this.startup = new Startup(boots.settings(), boots.record(), new StartupIo());
         this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT.withSettings(engine));
     }
 
@@ -169,7 +171,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                     setup,
                     affordable(id, options.limits()),
                     tls,
-                    new BootWitness(data, member, config.history()),
+                    new BootFile(data, startupSettings(config, member, setup)),
                     wrapper,
                     options.settings());
             server.start(address);
@@ -180,6 +182,17 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                             + (e instanceof FileSystemException ? e : e.getMessage()),
                     e);
         }
+    }
+
+    private static Startup.Settings startupSettings(GroupConfig config, Self member, ReplicaSetup setup) {
+        return new Startup.Settings(
+                member.genesis(),
+                member.replicaId(),
+                member.identity(),
+                setup.signatures(),
+                setup.order(),
+                TimeUnit.MICROSECONDS.convert(WITNESS_GRACE),
+                config.history());
     }
 
     private static ConnectionLimits affordable(int id, ConnectionLimits wanted) {
@@ -238,20 +251,22 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             if (boots.wasDamaged()) {
                 replica.monitor().damaged("has replaced the damaged file boots/record in its folder");
             }
-            if (boots.history().isEmpty()) {
+            synchronized (this) {
+                startup.begin();
+            }
+            if (history().isEmpty()) {
                 LOG.info(
                         "replica {} has an empty folder, and asks its peers whether the group has started before",
                         id());
                 endpoint.followChain(endpoint.configurations());
-            } else {
-                load();
             }
-            startNanos = System.nanoTime();
             endpoint.transport.start();
             workers.every(this::onTimer, TIMER_MILLIS);
             isStarted = true;
         } catch (IOException e) {
             throw new GroupStartException("replica " + id() + " " + e.getMessage(), e);
+        } catch (UncheckedIOException e) {
+            throw new GroupStartException("replica " + id() + " cannot use its folder: " + e.getCause(), e);
         } finally {
             if (!isStarted) {
                 crash();
@@ -259,19 +274,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
     }
 
-    /** Starts the replica from its folder, in the folder's history. */
-    private void load() throws IOException {
-        Digest history = boots.history().orElseThrow();
-        replica.replies().enter(history);
-        clock.beforeStart();
-        replica.start();
-        replica.awaitReplay();
-        setAsideVotes =
-                disk.setAsideCertificates(new LogOwner(endpoint.genesis().groupId(), id(), history));
-    }
-
     private void onTimer() {
-        guarded(this::advance);
+        step(() -> startup.onTick(RunningReplica.nowMicros()));
         if (isCleared
                 && replica.afterInputs(
                         Inbox.OWN,
@@ -294,119 +298,65 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
     }
 
-    /** A step that may use the replica's folder. */
-    private interface FolderTask {
-        void run() throws IOException;
-    }
-
+    /** Passes one event to the start. Any failure stops the replica. */
     @SuppressWarnings("IllegalCatch") // A thread boundary: a service's constructor may throw anything.
-    private void guarded(FolderTask task) {
+    private synchronized void step(Runnable event) {
+        if (isStopping.get()) {
+            return;
+        }
         try {
-            task.run();
-        } catch (IOException | RuntimeException | Error e) {
+            event.run();
+            foreignPeers = startup.foreignPeers();
+            replica.monitor().setOutnumbered(startup.isOutnumbered());
+        } catch (RuntimeException | Error e) {
             LOG.error("replica {} cannot start", id(), e);
             stopSoon(Optional.of("it could not start: " + e));
         }
     }
 
-    /** Acts on the peers' announcements: finds the history, starts in it, and leaves it if it is not the group's. */
-    private synchronized void advance() throws IOException {
-        if (isStopping.get()) {
-            return;
-        }
-        Configuration group = endpoint.configurations().newest();
-        boolean hasWaited = isCleared || hasWaited();
-        if (boots.isPending()) {
-            boots.decide(hasWaited, endpoint.sequence() > 0, group.number() > 0);
-        }
-        if (!boots.isPending()) {
-            histories.advance(group, hasWaited);
-        }
-        if (boots.history().isEmpty()) {
-            return;
-        }
-        if (!replica.isStarted()) {
-            load();
-            endpoint.transport.linkedReplicas().forEach(this::announceHistory);
-        }
-        replica.monitor().setOutnumbered(histories.isOutnumbered(group));
-        histories.reasonToStop(group).ifPresent(reason -> {
-            replica.close(); // In good order, so that its log holds all votes in mode ASYNC too.
-            endpoint.transport
-                    .linkedReplicas()
-                    .forEach(this::announceHistory); // So that 'status' can say why it is gone.
-            replica.halt(reason);
-        });
-        compareShownVotes();
-        if (hasWaited && !isCleared && replica.isRunning()) {
-            isCleared = true;
-            endpoint.transport.linkedReplicas().forEach(replica::linked);
-        }
-    }
-
-    /** Whether each peer has answered or is out of reach, or the grace period is over. */
-    private boolean hasWaited() {
-        return System.nanoTime() - startNanos > WITNESS_GRACE.toNanos()
-                || endpoint.configurations().newest().voters().stream()
-                        .filter(peer -> peer != id())
-                        .allMatch(peer -> (histories.hasHeard(peer) && (!boots.isPending() || boots.hasHeard(peer)))
-                                || !endpoint.transport.problem(peer).isEmpty());
-    }
-
-    /** On a vote of its own that its files lack: set them aside, and rejoin as a new incarnation. */
-    private void compareShownVotes() throws IOException {
-        for (int peer : List.copyOf(shownVotes.keySet())) {
-            Certificate vote = requireNonNull(shownVotes.remove(peer));
-            if (replica.isRunning() && replica.inspectNode(node -> node.hasForgotten(vote))) {
-                replica.end();
-                replica.distrustFiles(ReplicaDisk.forgotten(vote));
-                load();
-                endpoint.transport.linkedReplicas().forEach(replica::linked);
-            }
-        }
+    /** Queues an event of the event loop, which must not wait for the disk. */
+    private void stepSoon(LongConsumer event) {
+        bootWork.execute(() -> step(() -> event.accept(RunningReplica.nowMicros())));
     }
 
     @Override
-    public void announceHistory(int peer) {
-        Consumer<Optional<Certificate>> announce = logged -> {
-            LinkHistory.Builder own = histories.announcement();
-            Stream.concat(logged.stream(), Stream.ofNullable(setAsideVotes.get(peer)))
-                    .max(Comparator.comparingLong(Certificate::sequence))
-                    .ifPresent(vote -> own.setYourVote(MessageCodec.encode(vote)));
-            endpoint.send(peer, FrameKind.HISTORY, own.build().toByteString());
-        };
-        if (!replica.afterInputs(Inbox.OWN, node -> announce.accept(node.newestSignedBy(peer)))) {
-            announce.accept(Optional.empty());
-        }
-    }
-
-    @Override
-    public void onHistory(int peer, LinkHistory announcement) {
-        bootWork.execute(() -> {
-            MessageCodec.decodeCertificate(announcement.getYourVote()).ifPresent(vote -> shownVotes.put(peer, vote));
-            histories.onAnnouncement(peer, announcement);
-            guarded(this::advance);
-        });
-    }
-
-    @Override
-    public void onFounding(int peer, ByteString message) {
-        bootWork.execute(() -> guarded(() -> histories.onFoundingMessage(peer, message)));
+    public void linked(int peer) {
+        stepSoon(nowMicros -> startup.onLinked(peer));
     }
 
     @Override
     public void unlinked(int peer) {
-        bootWork.execute(() -> histories.onUnlinked(peer));
+        stepSoon(nowMicros -> startup.onUnlinked(peer));
+    }
+
+    @Override
+    public void witness(int replicaId, ClientId key, ByteString token) {
+        stepSoon(nowMicros -> startup.onToken(replicaId, key, token, nowMicros));
+    }
+
+    @Override
+    public void hear(int replicaId, LinkWitness answer) {
+        stepSoon(nowMicros -> startup.onWitness(replicaId, answer, nowMicros));
+    }
+
+    @Override
+    public void onHistory(int peer, LinkHistory announcement) {
+        stepSoon(nowMicros -> startup.onAnnouncement(peer, announcement, nowMicros));
+    }
+
+    @Override
+    public void onFounding(int peer, ByteString message) {
+        stepSoon(nowMicros -> startup.onFounding(peer, message, nowMicros));
     }
 
     @Override
     public Optional<Digest> history() {
-        return boots.history();
+        return BootRecords.history(boots.record());
     }
 
     @Override
     public Set<Integer> foreignPeers() {
-        return histories.foreignPeers();
+        return foreignPeers;
     }
 
     @Override
@@ -417,31 +367,6 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     @Override
     public Links wrap(Links direct) {
         return wrapper.apply(direct);
-    }
-
-    @Override
-    public ByteString bootToken() {
-        return boots.token();
-    }
-
-    @Override
-    public void witness(int replicaId, ClientId key, ByteString token) {
-        bootWork.execute(() -> {
-            try {
-                endpoint.send(
-                        replicaId,
-                        FrameKind.WITNESS,
-                        boots.witness(replicaId, key, token).toByteString());
-            } catch (IOException e) {
-                LOG.warn("replica {} cannot record the boot of replica {}: {}", id(), replicaId, e.toString());
-            }
-            guarded(() -> histories.onToken(replicaId, token));
-        });
-    }
-
-    @Override
-    public void hear(int replicaId, LinkWitness answer) {
-        bootWork.execute(() -> boots.hear(replicaId, answer));
     }
 
     @Override
@@ -548,6 +473,143 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             workers.close();
         } finally {
             stopped.countDown();
+        }
+    }
+
+    /** The effects of the start. They run under the lock of the enclosing object. */
+    private final class StartupIo implements Startup.Io {
+        private boolean hasWarnedOfDisk;
+
+        @Override
+        public Configuration configuration() {
+            return endpoint.configurations().newest();
+        }
+
+        @Override
+        public boolean hasGroupRun() {
+            return endpoint.sequence() > 0;
+        }
+
+        @Override
+        public boolean isUnreachable(int peer) {
+            return !endpoint.transport.problem(peer).isEmpty();
+        }
+
+        @Override
+        public boolean hasForgotten(Certificate vote) {
+            return replica.isRunning() && replica.inspectNode(node -> node.hasForgotten(vote));
+        }
+
+        @Override
+        public void send(int peer, FrameKind kind, ByteString payload) {
+            endpoint.send(peer, kind, payload);
+        }
+
+        @Override
+        public void announce(int peer, LinkHistory own) {
+            Consumer<Optional<Certificate>> announce = logged -> {
+                LinkHistory.Builder frame = own.toBuilder();
+                Stream.concat(logged.stream(), Stream.ofNullable(setAsideVotes.get(peer)))
+                        .max(Comparator.comparingLong(Certificate::sequence))
+                        .ifPresent(vote -> frame.setYourVote(MessageCodec.encode(vote)));
+                endpoint.send(peer, FrameKind.HISTORY, frame.build().toByteString());
+            };
+            if (!replica.afterInputs(Inbox.OWN, node -> announce.accept(node.newestSignedBy(peer)))) {
+                announce.accept(Optional.empty());
+            }
+        }
+
+        @Override
+        public void store(BootRecord record) {
+            try {
+                boots.store(record);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public boolean tryStore(BootRecord record) {
+            try {
+                boots.store(record);
+                hasWarnedOfDisk = false;
+                return true;
+            } catch (IOException e) {
+                if (!hasWarnedOfDisk) {
+                    hasWarnedOfDisk = true;
+                    LOG.warn(
+                            "replica {} cannot write boots/record, so it confirms no new peer's first boot: {}. Check its disk",
+                            id(),
+                            e.toString());
+                }
+                return false;
+            }
+        }
+
+        @Override
+        public void setFirstBoot(boolean isFirst) {
+            try {
+                boots.setFirstBoot(isFirst);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void start(Digest history) {
+            foreignPeers = startup.foreignPeers();
+            replica.replies().enter(history);
+            clock.beforeStart();
+            replica.start();
+            replica.awaitReplay();
+            try {
+                setAsideVotes = disk.setAsideCertificates(
+                        new LogOwner(endpoint.genesis().groupId(), id(), history));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void beginOrdering() {
+            foreignPeers = startup.foreignPeers();
+            isCleared = true;
+            endpoint.transport.linkedReplicas().forEach(replica::linked);
+        }
+
+        @Override
+        public void setAside(Certificate vote) {
+            replica.end();
+            replica.distrustFiles(ReplicaDisk.forgotten(vote));
+            start(history().orElseThrow());
+            endpoint.transport.linkedReplicas().forEach(replica::linked);
+        }
+
+        @Override
+        public void stop(String reason) {
+            replica.close(); // In good order, so that its log holds all votes in mode ASYNC too.
+            for (int peer : endpoint.transport.linkedReplicas()) {
+                announce(peer, startup.announcement()); // So that 'status' can say why it is gone.
+            }
+            replica.halt(reason);
+        }
+
+        @Override
+        public void reportLaterBoot() {
+            LOG.warn(
+                    "replica {} has an empty folder, but may have voted before: it fetches the state and rejoins."
+                            + " If 'kingcobra status' says that too few replicas vote, run 'kingcobra recover'",
+                    id());
+        }
+
+        @Override
+        public void reportForeign(int peer, Digest own, Digest other) {
+            replica.peerLog().foreign(peer, own, other);
+        }
+
+        @Override
+        public void reportRefused(int peer, Refusal reason) {
+            replica.peerLog().refused(peer, reason);
         }
     }
 }

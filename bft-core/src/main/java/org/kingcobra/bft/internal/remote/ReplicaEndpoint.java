@@ -53,16 +53,14 @@ import org.kingcobra.bft.model.FormatVersion;
 final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     /** The callbacks to the process around the replica. No method may block. */
     interface Owner {
-        ByteString bootToken();
+        /** A link to a peer has opened. */
+        void linked(int peer);
 
         /** A peer has sent its boot token. */
         void witness(int replicaId, ClientId key, ByteString token);
 
         /** A peer has answered this replica's boot token. */
         void hear(int replicaId, LinkWitness answer);
-
-        /** Sends a peer this replica's history, and the newest vote of that peer that it holds. */
-        void announceHistory(int peer);
 
         void onHistory(int peer, LinkHistory announcement);
 
@@ -214,8 +212,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     public void linked(int replicaId, Connection connection) {
         replica.replies().attach(ClientInstance.sole(connection.key()), new ClientSessions.FrameSink(connection::send));
         connection.send(FrameKind.HEARTBEAT, LinkCodec.encode(replica.executed()));
-        connection.send(FrameKind.BOOT_TOKEN, owner.bootToken());
-        owner.announceHistory(replicaId);
+        owner.linked(replicaId);
         replica.linked(replicaId);
         restore(replicaId);
     }

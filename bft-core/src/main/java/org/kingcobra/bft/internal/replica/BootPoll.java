@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.replica;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.wire.BootRecord;
@@ -18,35 +19,36 @@ import org.kingcobra.bft.model.GroupSize;
  * the first if Q-1 peers confirm its token. Two such sets share f peers. One of them is correct, since a replica that
  * has lost its folder counts against f itself. A different token with the replica's signature proves an earlier boot.
  */
-public final class BootPoll {
-    private final GroupSize founders;
+final class BootPoll {
+    private final GroupSize voters;
     private final ByteString token;
     private final Predicate<ByteString> isOwn;
     private final Map<Integer, Boolean> confirmations = new TreeMap<>();
     private boolean hasBootedBefore;
 
     /**
+     * @param voters the size of the genesis
      * @param token the token of this folder
      * @param isOwn whether this replica's key has signed a token
      */
-    public BootPoll(GroupSize founders, ByteString token, Predicate<ByteString> isOwn) {
-        this.founders = founders;
+    BootPoll(GroupSize voters, ByteString token, Predicate<ByteString> isOwn) {
+        this.voters = voters;
         this.token = token;
         this.isOwn = isOwn;
     }
 
     /**
-     * A witness's record after a founder has sent its token. If the record has changed, the witness stores it before it
+     * A witness's record after a voter of the genesis has sent its token. If the record has changed, the witness stores it before it
      * answers.
      */
-    public static BootRecord witnessed(BootRecord record, int replicaId, ByteString token) {
+    static BootRecord witnessed(BootRecord record, int replicaId, ByteString token) {
         return record.getWitnessed(replicaId).isEmpty()
                 ? record.toBuilder().setWitnessed(replicaId, token).build()
                 : record;
     }
 
-    /** A witness's answer to a founder. */
-    public static LinkWitness answer(BootRecord record, int replicaId) {
+    /** A witness's answer to a voter of the genesis. */
+    static LinkWitness answer(BootRecord record, int replicaId) {
         return LinkWitness.newBuilder()
                 .setFirstToken(record.getWitnessed(replicaId))
                 .setIsComplete(record.getVerdict() != Verdict.LATER)
@@ -54,33 +56,71 @@ public final class BootPoll {
     }
 
     /** Counts a peer's latest answer. A standby is no witness. */
-    public void hear(int replicaId, LinkWitness answer) {
-        if (replicaId < founders.n()) {
+    void hear(int replicaId, LinkWitness answer) {
+        if (replicaId < voters.n()) {
             boolean isSame = answer.getFirstToken().equals(token);
             hasBootedBefore |= !isSame && isOwn.test(answer.getFirstToken());
             confirmations.put(replicaId, isSame && answer.getIsComplete());
         }
     }
 
-    public boolean hasHeard(int replicaId) {
+    /** The peer's answer no longer counts. Proof of an earlier boot still does. */
+    void forget(int replicaId) {
+        confirmations.remove(replicaId);
+    }
+
+    boolean hasHeard(int replicaId) {
         return confirmations.containsKey(replicaId);
     }
 
     /**
-     * {@code PENDING} until the answers suffice. Starting as an amnesiac is always safe, but needs a group that runs.
+     * {@code PENDING} until the answers suffice. Starting as an amnesiac is always safe, but needs a group that runs. It also
+     * counts against f, so f faulty peers must not be able to cause it.
      *
      * @param hasWaited whether every peer has had its chance to prove an earlier boot
      * @param hasGroupRun whether f+1 peers have executed a batch
      * @param isReconfigured whether the group has left its first configuration, whose quorums are counted here
      */
-    public Verdict verdict(boolean hasWaited, boolean hasGroupRun, boolean isReconfigured) {
-        int quorum = founders.quorum();
-        boolean isConfirmed = 1 + Collections.frequency(confirmations.values(), true) >= quorum;
-        if (hasBootedBefore
-                || isReconfigured
-                || (hasWaited && !isConfirmed && hasGroupRun && confirmations.size() >= quorum)) {
+    Verdict verdict(boolean hasWaited, boolean hasGroupRun, boolean isReconfigured) {
+        boolean isConfirmed = 1 + Collections.frequency(confirmations.values(), true) >= voters.quorum();
+        boolean isDenied = voters.n() - Collections.frequency(confirmations.values(), false) < voters.quorum();
+        if (hasBootedBefore || isReconfigured || (hasWaited && isDenied && hasGroupRun)) {
             return Verdict.LATER;
         }
         return hasWaited && isConfirmed ? Verdict.FIRST : Verdict.PENDING;
+    }
+
+    /**
+     * Whether a confirmed boot is also the first in this history. Peers that have all lost their folders confirm any
+     * token, and a faulty one may have kept the founding of their earlier history.
+     *
+     * <p>A founder, whose token is in the founding, knows the answer by that token. Another replica needs f+1 founders that
+     * still have the tokens of the founding and confirm its own. One of them is correct, and has its records since the
+     * history began. The result is {@code PENDING} while that many may still answer.
+     *
+     * @param present the token that each peer has sent last
+     */
+    Verdict verdictIn(FoundingProof proof, int replicaId, Map<Integer, ByteString> present) {
+        Optional<ByteString> founded = proof.token(replicaId);
+        if (founded.isPresent()) {
+            return founded.get().equals(token) ? Verdict.FIRST : Verdict.LATER;
+        }
+        int confirming = 0;
+        int possible = voters.quorum();
+        for (Map.Entry<Integer, Boolean> answer : confirmations.entrySet()) {
+            Optional<ByteString> founder = proof.token(answer.getKey());
+            ByteString sent = present.get(answer.getKey());
+            if (founder.isPresent() && sent != null) {
+                if (answer.getValue() && founder.get().equals(sent)) {
+                    confirming++;
+                } else {
+                    possible--;
+                }
+            }
+        }
+        if (confirming > voters.f()) {
+            return Verdict.FIRST;
+        }
+        return possible > voters.f() ? Verdict.PENDING : Verdict.LATER;
     }
 }

@@ -25,9 +25,9 @@ import org.kingcobra.bft.model.Identity;
  * One replica's part in founding a history: a single instance of the ordering protocol, which decides on Q boot tokens.
  * So a first start tolerates f faulty replicas, like all later operation. This class is pure, and not thread-safe.
  */
-public final class Founding {
+final class Founding {
     /** The effects of the founding. */
-    public interface Io {
+    interface Io {
         /** Sends a message to one other replica. It may get lost. */
         void send(int to, Message message);
 
@@ -47,7 +47,7 @@ public final class Founding {
      * @param timers the group's settings, of which the timeouts are used
      * @param records the log records from an earlier run of this replica
      */
-    public Founding(
+    Founding(
             Genesis genesis,
             Identity identity,
             OrderSettings timers,
@@ -67,7 +67,7 @@ public final class Founding {
     }
 
     /** On a replica's token, this one's included: keep it. On the Q-th: request that they found the history. */
-    public void token(int replica, ByteString token, long nowMicros) {
+    void token(int replica, ByteString token, long nowMicros) {
         int quorum = genesis.size().quorum();
         if (tokens.size() < quorum
                 && replica < genesis.size().n()
@@ -80,7 +80,7 @@ public final class Founding {
     }
 
     /** A message of a peer, a change of a link, or the passing of time. */
-    public void handle(Event event, long nowMicros) {
+    void handle(Event event, long nowMicros) {
         order.step(event, nowMicros).forEach(this::perform);
         order.step(new Event.Settled(), nowMicros).forEach(this::perform);
     }
@@ -102,7 +102,7 @@ public final class Founding {
     }
 
     /** Empty until this replica has seen the decision. */
-    public Optional<FoundingProof> proof() {
+    Optional<FoundingProof> proof() {
         return proof;
     }
 

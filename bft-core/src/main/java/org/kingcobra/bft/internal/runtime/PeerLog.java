@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,11 +25,14 @@ import org.slf4j.LoggerFactory;
 public final class PeerLog {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
     private static final String REFUSED = "replica {} refused a message of replica {}: {}";
+    private static final String FOREIGN =
+            "replica {} is in history {}, but replica {} announces history {}: they exchange no messages. Run 'kingcobra status'";
 
     private final int replicaId;
     private final ReplicaMonitor monitor;
     private final Map<Optional<ClientId>, ReplicaFault> proofs = new ConcurrentHashMap<>();
     private final Set<Map.Entry<Integer, Refusal>> warned = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> warnedOfHistory = ConcurrentHashMap.newKeySet();
 
     PeerLog(ReplicaMonitor monitor) {
         this.replicaId = monitor.replica();
@@ -44,6 +48,15 @@ public final class PeerLog {
             LOG.warn(REFUSED, replicaId, peer, reason);
         } else {
             LOG.debug(REFUSED, replicaId, peer, reason);
+        }
+    }
+
+    /** Warns once for each peer that announces another history. */
+    public void foreign(int peer, Digest own, Digest other) {
+        if (warnedOfHistory.add(peer)) {
+            LOG.warn(FOREIGN, replicaId, own.abbreviated(), peer, other.abbreviated());
+        } else {
+            LOG.debug(FOREIGN, replicaId, own.abbreviated(), peer, other.abbreviated());
         }
     }
 

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.Resources;
@@ -18,7 +18,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
-import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
+import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -56,11 +56,11 @@ class StoredFilesTest {
 
     @Test
     void aReplicaFindsTheRecordOfItsFirstBoot() throws IOException {
-        try (BootWitness boots = new BootWitness(folder, new Self(GENESIS, 0, REPLICA))) {
-            assertFalse(boots.isPending());
+        try (BootFile boots = BootFileTest.open(folder, GENESIS, 0, REPLICA)) {
+            assertNotEquals(Verdict.PENDING, boots.record().getVerdict());
             assertEquals(
                     "727edcb7cc1d7c8f7250cb7e5796e616961eda57e1147c431c9ebd1750de696b",
-                    Digest.of(boots.token()).toString());
+                    Digest.of(boots.record().getToken()).toString());
         }
     }
 }

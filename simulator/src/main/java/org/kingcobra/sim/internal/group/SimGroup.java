@@ -54,7 +54,7 @@ final class SimGroup {
     private final Session session;
     private final GroupIdentities identities;
     private final SimMachines machines;
-    private final Optional<SimBoots> boots;
+    private final Optional<GroupBoots> boots;
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<SimClock> clocks = new ArrayList<>();
     private final List<RandomStream> chances = new ArrayList<>();
@@ -75,7 +75,7 @@ final class SimGroup {
         network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
         network.watch(log::passed);
         network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
-        boots = shape.deployment().pollsBoots() ? Optional.of(new SimBoots(this)) : Optional.empty();
+        boots = shape.deployment().pollsBoots() ? Optional.of(new GroupBoots(this)) : Optional.empty();
         session = shape.workload()
                 .begin(identities.setting(queue::nowMicros, shape.deployment().clockMicros()));
         for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
@@ -107,13 +107,18 @@ final class SimGroup {
     }
 
     private void receive(int from, int replicaId, SimMessage message) {
-        if (!machines.admits(from, replicaId)) {
+        if (!machines.admits(from, replicaId) || !passes(replicaId, from, message)) {
             return;
         }
         if (isFaulty(from)) {
             publish(new ReceivedFromFaulty(nowMicros(), replicaId, from, message));
         }
         replicas.get(replicaId).receive(from, message);
+    }
+
+    /** Whether a replica's start lets it exchange this message with a peer. */
+    private boolean passes(int replicaId, int peer, SimMessage message) {
+        return boots.isEmpty() || boots.get().passes(replicaId, peer, message);
     }
 
     /** Starts a replica with its folder as it is, as soon as its machine is not paused. */
@@ -277,6 +282,22 @@ final class SimGroup {
 
     void crash(int replicaId) {
         if (!replicas.get(replicaId).isCrashed()) {
+            boots.ifPresent(polled -> polled.crashed(replicaId));
+        }
+        endReplica(replicaId);
+    }
+
+    /** Ends a replica within its process, and starts it as a new incarnation. The reason can follow "because". */
+    void setAside(int replicaId, String reason) {
+        endReplica(replicaId);
+        disks.get(replicaId).apply(DiskOutcome.KILLED);
+        setAmnesiac(replicaId);
+        replicas.get(replicaId).start(Optional.of(reason));
+        publish(new Restarted(nowMicros(), replicaId, DiskOutcome.KILLED));
+    }
+
+    private void endReplica(int replicaId) {
+        if (!replicas.get(replicaId).isCrashed()) {
             replicas.get(replicaId).crash();
             disks.get(replicaId).halt();
             clocks.get(replicaId).forget();
@@ -303,10 +324,7 @@ final class SimGroup {
         if (found.deceives()) {
             faulty.isDeceived(replicaId);
         }
-        if (found == DiskOutcome.LOST_DIRECTORY) {
-            boots.ifPresent(polled -> polled.loseFolder(replicaId));
-        }
-        boots.ifPresentOrElse(polled -> polled.start(replicaId), () -> startReplica(replicaId));
+        boots.ifPresentOrElse(polled -> polled.restart(replicaId, found), () -> startReplica(replicaId));
         publish(new Restarted(nowMicros(), replicaId, found));
     }
 
@@ -421,7 +439,9 @@ final class SimGroup {
         }
         publish(new Sent(nowMicros(), from, to, message));
         afterSending.accept(from, message);
-        network.send(from, to, message);
+        if (passes(from, to, message)) {
+            network.send(from, to, message);
+        }
     }
 
     /** Sends a message to all other replicas. */

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.LogOwner;
@@ -18,6 +19,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
@@ -150,6 +152,11 @@ final class SimReplica {
 
     /** Starts from the disk. The replica stays down if the disk is too full for the first record. */
     void start() {
+        start(Optional.empty());
+    }
+
+    /** @param distrust the reason to set the files aside, although they look intact */
+    void start(Optional<String> distrust) {
         if (!group.machines().isOn(replicaId)) {
             return;
         }
@@ -159,7 +166,10 @@ final class SimReplica {
                 logOwner(), group.chance(replicaId), RunContext.SEGMENT_BYTES, format.start(), RunContext.RING);
         Digest nonce =
                 Digest.hasher().add(replicaId).add(group.chance(replicaId)).digest();
-        Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), config, nonce);
+        Durability durability = group.deployment().durability();
+        Optional<Boot> start = distrust.isPresent()
+                ? Boot.amnesiac(disk, log, durability, config, new Boot.Amnesia(nonce, distrust.get()))
+                : Boot.from(disk, log, durability, config, nonce);
         if (start.isPresent()) {
             runs++;
             latestIncarnation = start.get().incarnation().nonce();
@@ -214,6 +224,10 @@ final class SimReplica {
     /** Whether the replica runs and its votes count. */
     boolean takesPart() {
         return node.filter(ReplicaNode::takesPart).isPresent();
+    }
+
+    boolean hasForgotten(Certificate vote) {
+        return node.filter(running -> running.hasForgotten(vote)).isPresent();
     }
 
     boolean isStandingBy() {

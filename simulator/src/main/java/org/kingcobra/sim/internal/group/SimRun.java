@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.start.FolderAccidents;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;
@@ -76,6 +77,10 @@ public final class SimRun {
         }
         checks.end();
         upgrade.ifPresent(SimUpgrade::end);
+        if (scenario.deployment().hasEmptyFolders()) {
+            FolderAccidents.run(group.random("accidents"), group.settings(), group::reach, group.nowMicros())
+                    .ifPresent(group::violate);
+        }
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
             if (group.replica(replicaId).hasRejoined()) {
                 group.reach(Mark.MEMBERSHIP_CHANGED);

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -38,6 +39,8 @@ public final class SimDisk implements Storage {
 
     /** The written files at the time when a sync was requested. */
     private record Content(long run, long number, NavigableMap<String, Writes> files) {}
+
+    private record Copy(NavigableMap<String, Writes> files, Map<String, ByteString> archived) {}
 
     /** A file as the chain of its writes. Few files are ever read, so their bytes are joined only then. */
     private record Writes(@Nullable Writes before, ByteString last, int size) {
@@ -86,6 +89,9 @@ public final class SimDisk implements Storage {
 
     /** The archive files that no sync has covered, each with the number of the first sync that will. */
     private final TreeMap<String, Long> archivedBefore = new TreeMap<>();
+
+    /** The files and the archive at the last {@link #keepCopy}. */
+    private Optional<Copy> copy = Optional.empty();
 
     private final List<Kind> kinds = new ArrayList<>();
     private long failures;
@@ -408,6 +414,22 @@ public final class SimDisk implements Storage {
         settle(new TreeMap<>());
     }
 
+    /** Copies all written data at one instant, as a snapshot of a volume does. */
+    public void keepCopy() {
+        copy = Optional.of(new Copy(new TreeMap<>(written), new TreeMap<>(archived)));
+    }
+
+    /** The process dies, and the copy replaces all data. Without a copy, the synced data is left. */
+    private void restoreCopy() {
+        crash();
+        copy.ifPresent(old -> {
+            archived.clear();
+            archived.putAll(old.archived);
+            settle(new TreeMap<>(old.files));
+            written.keySet().forEach(file -> begunMicros.put(file, queue.nowMicros()));
+        });
+    }
+
     private void settle(NavigableMap<String, Writes> left) {
         written = left;
         archivedBefore.clear();
@@ -432,6 +454,7 @@ public final class SimDisk implements Storage {
             case ROT -> rot();
             case LOST_FSYNC -> loseSynced();
             case LOST_DIRECTORY -> loseAll();
+            case OLD_COPY -> restoreCopy();
         }
     }
 }

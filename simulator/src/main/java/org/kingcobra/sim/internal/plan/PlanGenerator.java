@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.plan;
 
 import com.google.common.collect.Sets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.kingcobra.sim.fault.Behaviour;
@@ -33,6 +34,9 @@ import org.kingcobra.sim.random.RandomStream;
  * earlier one has caused a leader change, and a replica often crashes in the middle of a broadcast.
  */
 public final class PlanGenerator {
+    private static final List<DiskOutcome> OUTCOMES =
+            List.copyOf(EnumSet.complementOf(EnumSet.of(DiskOutcome.OLD_COPY)));
+
     private static final List<Long> SHORT_MICROS = List.of(500L, 3_000L, 20_000L);
 
     private static final Set<Behaviour> DIVIDING =
@@ -279,7 +283,17 @@ public final class PlanGenerator {
 
     /** Draws an outcome that keeps the votes in at least half of the cases. */
     private DiskOutcome outcome() {
-        return random.below(2) == 0 ? keepingAll() : random.pick(DiskOutcome.class);
+        return random.below(2) == 0 ? keepingAll() : random.pick(OUTCOMES);
+    }
+
+    /** Restores an old copy in half of the restarts that lose votes. Only a start as on the network notices that. */
+    public static FaultPlan withOldCopies(RandomStream random, FaultPlan plan) {
+        return new FaultPlan(plan.faults().stream()
+                .map(fault ->
+                        fault instanceof Restart restart && restart.found().forgetsVotes() && random.below(2) == 0
+                                ? new Restart(restart.replicaId(), restart.atMicros(), DiskOutcome.OLD_COPY)
+                                : fault)
+                .toList());
     }
 
     /** The machine lost its power, or the replica's process alone has died. */

@@ -351,6 +351,6 @@ class ChecksTest {
             fixture.checks.on(new UsageSampled(i, 0, new ResourceUsage(17, 0, 0)));
         }
         assertEquals(Violations.EACH_MAX, fixture.checks.violations().size());
-        assertThrows(IllegalArgumentException.class, () -> new Violation("I27", 0, 0, 0, "of nothing"));
+        assertThrows(IllegalArgumentException.class, () -> new Violation("I99", 0, 0, 0, "of nothing"));
     }
 }

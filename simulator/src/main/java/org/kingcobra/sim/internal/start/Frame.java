@@ -1,0 +1,41 @@
+package org.kingcobra.sim.internal.start;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.LinkHistory;
+import org.kingcobra.bft.internal.wire.LinkWitness;
+
+/** A frame of a start, as it crosses a link. */
+record Frame(FrameKind kind, ByteString payload) {
+    static Frame of(LinkWitness answer) {
+        return new Frame(FrameKind.WITNESS, answer.toByteString());
+    }
+
+    static Frame of(LinkHistory announcement) {
+        return new Frame(FrameKind.HISTORY, announcement.toByteString());
+    }
+
+    static Frame of(Message founding) {
+        return new Frame(FrameKind.FOUNDING, MessageCodec.encode(founding));
+    }
+
+    LinkWitness witness() {
+        return parse(LinkWitness.parser());
+    }
+
+    LinkHistory announcement() {
+        return parse(LinkHistory.parser());
+    }
+
+    private <T> T parse(Parser<T> parser) {
+        try {
+            return parser.parseFrom(payload);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("expected a well-formed frame of the kind " + kind, e);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package org.kingcobra.sim.internal.start;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.replica.FoundingProof;
+import org.kingcobra.bft.internal.wire.LinkHistory;
+import org.kingcobra.bft.internal.wire.LinkWitness;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
+
+/** The statements that one process has got from its peers. {@link StartCheck} takes from them what the process may know. */
+final class PeerFrames {
+    /** @param isProven whether the announcement holds a true proof of that history */
+    private record Claim(Optional<Digest> history, boolean isProven) {}
+
+    private final BootSite site;
+    private final Foundings foundings;
+    private final int replicaId;
+    private final ByteString token;
+    private final GroupSize genesis;
+
+    private final Map<Integer, ByteString> tokens = new TreeMap<>();
+
+    /** Whether each voter of the genesis has confirmed the token, from the folder that it runs on now. */
+    private final Map<Integer, Boolean> answers = new TreeMap<>();
+
+    /** The last announcement of each linked peer. */
+    private final Map<Integer, Claim> claims = new TreeMap<>();
+
+    private boolean showsEarlierBoot;
+
+    PeerFrames(BootSite site, Foundings foundings, int replicaId, ByteString token) {
+        this.site = site;
+        this.foundings = foundings;
+        this.replicaId = replicaId;
+        this.token = token;
+        this.genesis = foundings.voters().size();
+    }
+
+    void token(int peer, ByteString sent) {
+        if (!tokens.getOrDefault(peer, sent).equals(sent)) {
+            answers.remove(peer);
+        }
+        tokens.put(peer, sent);
+    }
+
+    void witness(int peer, LinkWitness answer) {
+        ByteString first = answer.getFirstToken();
+        if (peer < genesis.n()) {
+            answers.put(peer, first.equals(token) && answer.getIsComplete());
+            showsEarlierBoot |= !first.equals(token) && foundings.isTokenOf(replicaId, first);
+        }
+    }
+
+    void announcement(int peer, LinkHistory frame) {
+        Optional<Digest> history = frame.getHistory().size() == Digest.BYTES
+                ? Optional.of(new Digest(frame.getHistory()))
+                : Optional.empty();
+        boolean isProven = history.isPresent()
+                && FoundingProof.decode(frame.getFounding())
+                        .filter(proof -> foundings.proves(proof, history.get()))
+                        .isPresent();
+        claims.put(peer, new Claim(history, isProven));
+    }
+
+    void unlinked(int peer) {
+        claims.remove(peer);
+    }
+
+    boolean hasSent(int peer, ByteString sent) {
+        return sent.equals(tokens.get(peer));
+    }
+
+    boolean hasAnswered(int peer) {
+        return answers.containsKey(peer);
+    }
+
+    boolean hasAnnounced(int peer) {
+        return claims.containsKey(peer);
+    }
+
+    boolean showsEarlierBoot() {
+        return showsEarlierBoot;
+    }
+
+    /** Whether Q-1 peers confirm the token. */
+    boolean isConfirmed() {
+        return answers.values().stream().filter(confirms -> confirms).count() >= genesis.quorum() - 1;
+    }
+
+    /** Whether too many peers have declined for Q-1 to confirm. */
+    boolean isDenied() {
+        return answers.values().stream().filter(confirms -> !confirms).count() > genesis.n() - genesis.quorum();
+    }
+
+    /** Whether the founding holds this folder's token, or f+1 founders confirm it from their folders of the founding. */
+    boolean vouches(SortedMap<Integer, ByteString> founders) {
+        return founders.containsKey(replicaId)
+                ? token.equals(founders.get(replicaId))
+                : founders.entrySet().stream().filter(this::confirms).count() > genesis.f();
+    }
+
+    /** Whether {@link #vouches} could still come true without a peer changing its statements. */
+    boolean mayVouch(SortedMap<Integer, ByteString> founders) {
+        return founders.containsKey(replicaId)
+                ? token.equals(founders.get(replicaId))
+                : founders.entrySet().stream()
+                                .filter(founder -> confirms(founder)
+                                        || !hasAnswered(founder.getKey())
+                                        || !tokens.containsKey(founder.getKey()))
+                                .count()
+                        > genesis.f();
+    }
+
+    private boolean confirms(Map.Entry<Integer, ByteString> founder) {
+        return answers.getOrDefault(founder.getKey(), false) && hasSent(founder.getKey(), founder.getValue());
+    }
+
+    /** The histories that linked peers announce, with repeats. */
+    List<Digest> histories() {
+        return claims.values().stream().flatMap(claim -> claim.history.stream()).toList();
+    }
+
+    /** Whether this peer is linked, and announces another history than this one. */
+    boolean differs(int peer, Digest history) {
+        Claim claim = claims.get(peer);
+        return claim != null
+                && claim.history.filter(other -> !other.equals(history)).isPresent();
+    }
+
+    /** The number of linked voters that announce this history. */
+    long announcers(Digest history) {
+        return claims.entrySet().stream()
+                .filter(claim -> site.configuration().votes(claim.getKey())
+                        && claim.getValue().history.equals(Optional.of(history)))
+                .count();
+    }
+
+    boolean isProven(Digest history) {
+        return claims.containsValue(new Claim(Optional.of(history), true));
+    }
+}
