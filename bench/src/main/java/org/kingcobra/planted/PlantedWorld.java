@@ -28,9 +28,4 @@ public final class PlantedWorld implements World {
         SimReport found = Simulation.run(Scenario.parse(replay));
         return Simulation.shrink(found, SHRINKING_RUNS_MAX).toString();
     }
-
-    @Override
-    public int faults(String replay) {
-        return Scenario.parse(replay).plan().faults().size();
-    }
 }

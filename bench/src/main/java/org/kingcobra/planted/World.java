@@ -15,7 +15,4 @@ public interface World {
 
     /** The replay string of a schedule that violates the same invariant with fewer faults. */
     String shrunk(String replay);
-
-    /** How many faults the schedule has. */
-    int faults(String replay);
 }

@@ -1,12 +1,10 @@
 package org.kingcobra.cli.sim;
 
 import java.util.EnumSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.World;
@@ -15,54 +13,65 @@ import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * Looks for a bug with the schedules that {@code sim run} draws, which know nothing of it.
+ * Looks for a schedule that shows a planted bug.
  *
  * @param workload its name; empty where each schedule draws one
+ * @param shrinks false keeps the schedule as it was drawn
  */
-record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> workload) {
+record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> workload, boolean shrinks) {
     /**
      * The result of a search.
      *
      * @param schedules the number of schedules needed, including the one that shows the bug
-     * @param what the first violated invariant, with its message
-     * @param shrunk the replay string of the shrunk schedule; empty if the bug was missed
+     * @param shownBy empty if the bug was missed
      */
-    record Outcome(
-            PlantedBug bug, boolean found, long schedules, double seconds, int faults, String what, String shrunk) {
-        static Outcome missed(PlantedBug bug, long schedules, double seconds) {
-            return new Outcome(bug, false, schedules, seconds, 0, "", "");
-        }
+    record Outcome(PlantedBug bug, long schedules, double seconds, Optional<Scenario> shownBy) {}
+
+    /** Searches the schedules that {@code sim run} draws, which know nothing of the bug. */
+    Outcome find(PlantedBug bug) throws UsageException {
+        return search(bug, drawn(bug, workload)::scenario);
     }
 
-    /** @param shrinks false keeps the schedule as it was drawn */
-    Outcome find(PlantedBug bug, boolean shrinks) throws UsageException {
+    /**
+     * Keeps a schedule that still shows the bug. Otherwise it takes turns between that schedule under other seeds,
+     * and drawn schedules of its workload. A change of timing seldom spoils the faults that a bug needs.
+     */
+    Outcome renew(PlantedBug bug, Scenario stored) throws UsageException {
+        Schedules drawn = drawn(bug, workload.or(() -> Optional.of(stored.workload())));
+        return search(bug, number -> {
+            if (number == 0) {
+                return stored;
+            }
+            return number % 2 == 1 ? stored.withSeed(Schedules.seed(seed, number)) : drawn.scenario(number / 2 - 1);
+        });
+    }
+
+    private Schedules drawn(PlantedBug bug, Optional<String> onlyWorkload) {
+        int spareReplicas = bug.needsReconfiguration() ? ScheduleOptions.SPARE_REPLICAS : 0;
+        return new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), onlyWorkload, spareReplicas, 0);
+    }
+
+    private Outcome search(PlantedBug bug, LongFunction<Scenario> candidates) throws UsageException {
         long start = System.nanoTime();
         World world = PatchedClasses.with(bug);
-        ConcurrentSkipListMap<Long, List<String>> hits = new ConcurrentSkipListMap<>();
-        AtomicLong lowest = new AtomicLong(schedulesMax);
-        int spareReplicas = bug.needsReconfiguration() ? ScheduleOptions.SPARE_REPLICAS : 0;
-        Schedules drawn =
-                new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), workload, spareReplicas, 0);
-        ScheduleWorkers.run(threads, number -> number < lowest.get(), number -> {
-            String replay = drawn.scenario(number).toString();
-            List<String> violations = world.violations(replay);
-            if (!violations.isEmpty() && isCleanAsShipped(replay)) {
-                hits.put(number, List.of(replay, violations.get(0)));
-                lowest.accumulateAndGet(number, Math::min);
+        AtomicLong first = new AtomicLong(schedulesMax);
+        ScheduleWorkers.run(threads, number -> number < first.get(), number -> {
+            if (shows(world, candidates.apply(number))) {
+                first.accumulateAndGet(number, Math::min);
             }
         });
         double seconds = (System.nanoTime() - start) / (double) TimeUnit.SECONDS.toNanos(1);
-        Map.Entry<Long, List<String>> first = hits.firstEntry();
-        if (first == null) {
-            return Outcome.missed(bug, schedulesMax, seconds);
+        if (first.get() == schedulesMax) {
+            return new Outcome(bug, schedulesMax, seconds, Optional.empty());
         }
-        List<String> violated = first.getValue();
-        String shrunk = shrinks ? world.shrunk(violated.get(0)) : violated.get(0);
-        return new Outcome(bug, true, first.getKey() + 1, seconds, world.faults(shrunk), violated.get(1), shrunk);
+        Scenario found = candidates.apply(first.get());
+        Scenario shrunk = shrinks ? Scenario.parse(world.shrunk(found.toString())) : found;
+        return new Outcome(bug, first.get() + 1, seconds, Optional.of(shows(world, shrunk) ? shrunk : found));
     }
 
     /** A schedule that breaks the product itself shows nothing about a bug planted in it. */
-    private static boolean isCleanAsShipped(String replay) {
-        return Simulation.run(Scenario.parse(replay)).isClean();
+    static boolean shows(World planted, Scenario scenario) {
+        return !planted.violations(scenario.toString()).isEmpty()
+                && Simulation.run(scenario).isClean();
     }
 }

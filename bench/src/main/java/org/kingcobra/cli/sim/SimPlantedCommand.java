@@ -3,8 +3,10 @@ package org.kingcobra.cli.sim;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
@@ -13,6 +15,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.sim.PlantedSearch.Outcome;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;
+import org.kingcobra.sim.scenario.Scenario;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -62,42 +65,54 @@ final class SimPlantedCommand implements Callable<Integer> {
             description = "run only this workload (default: drawn for each schedule)")
     private @Nullable String workload;
 
-    @Option(names = "--docs", paramLabel = "FILE", description = "also write the table as Markdown")
-    private @Nullable Path docs;
+    @Option(
+            names = "--renew",
+            paramLabel = "FILE",
+            description = "keep a schedule for each bug in this file, and search only where it no longer shows its bug")
+    private @Nullable Path renewed;
 
     @Option(names = "--no-shrink", description = "do not shrink the schedules; shrinking one can take many minutes")
     private boolean noShrink;
 
     @Override
     public Integer call() throws UsageException {
-        if (noShrink && docs != null) {
-            throw new UsageException("the table of --docs lists shrunk schedules: remove --no-shrink");
-        }
         PlantedSearch search = new PlantedSearch(
                 seed,
                 ScheduleOptions.positive("--schedules", schedules),
                 ScheduleOptions.threads(threads),
-                ScheduleOptions.workload(workload));
+                ScheduleOptions.workload(workload),
+                !noShrink);
         List<PlantedBug> bugs = bugs();
-        if (docs != null) {
-            OutputFile.check(docs); // checked now, because the file is written hours later
+        if (renewed != null) {
+            OutputFile.check(renewed);
         }
         PrintWriter out = spec.commandLine().getOut();
-        List<Outcome> outcomes = new ArrayList<>();
+        List<Integer> faults = new ArrayList<>();
         for (PlantedBug bug : bugs) {
-            Outcome outcome = search.find(bug, !noShrink);
-            outcomes.add(outcome);
+            Outcome outcome = renewed == null ? search.find(bug) : renew(search, bug, renewed);
+            outcome.shownBy().ifPresent(found -> faults.add(faults(found)));
             out.print(line(outcome) + "\n");
             out.flush();
         }
-        long missed = outcomes.stream().filter(outcome -> !outcome.found()).count();
-        out.print("found " + (outcomes.size() - missed) + " of " + outcomes.size()
-                + (noShrink ? ", median plan " : ", median shrunk plan ") + PlantedTable.medianFaults(outcomes)
-                + " faults\n");
-        if (docs != null) {
-            OutputFile.write(docs, PlantedTable.of(search, outcomes));
-        }
-        return missed == 0 ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        Collections.sort(faults);
+        out.print("found " + faults.size() + " of " + bugs.size()
+                + (noShrink ? ", median plan " : ", median shrunk plan ")
+                + (faults.isEmpty() ? 0 : faults.get((faults.size() - 1) / 2)) + " faults\n");
+        return faults.size() == bugs.size() ? ExitCode.OK : ExitCode.FOUND_WRONG;
+    }
+
+    /** The file is written after each bug, so an interrupted search keeps its results. */
+    private static Outcome renew(PlantedSearch search, PlantedBug bug, Path file) throws UsageException {
+        Optional<Scenario> old = StoredSchedules.in(file).of(bug);
+        Outcome outcome = old.isPresent() ? search.renew(bug, old.get()) : search.find(bug);
+        StoredSchedules stored = StoredSchedules.in(file);
+        outcome.shownBy().ifPresent(found -> stored.put(bug, found));
+        OutputFile.write(file, stored.toString());
+        return outcome;
+    }
+
+    private static int faults(Scenario scenario) {
+        return scenario.plan().faults().size();
     }
 
     private List<PlantedBug> bugs() throws UsageException {
@@ -113,10 +128,10 @@ final class SimPlantedCommand implements Callable<Integer> {
         return String.format(
                 Locale.ROOT,
                 "%s %s %d %.1f %d",
-                outcome.found() ? "FOUND" : "MISSED",
+                outcome.shownBy().isPresent() ? "FOUND" : "MISSED",
                 outcome.bug().name(),
                 outcome.schedules(),
                 outcome.seconds(),
-                outcome.faults());
+                outcome.shownBy().map(SimPlantedCommand::faults).orElse(0));
     }
 }

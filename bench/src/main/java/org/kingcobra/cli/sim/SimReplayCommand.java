@@ -10,7 +10,6 @@ import org.kingcobra.planted.World;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.internal.timeline.ReportText;
 import org.kingcobra.sim.report.SimReport;
-import org.kingcobra.sim.scenario.Scenario;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -29,8 +28,11 @@ final class SimReplayCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "STRING", description = "a replay string, as sim run prints it")
-    private String replay;
+    @Parameters(
+            paramLabel = "STRING",
+            arity = "0..1",
+            description = "a replay string, as sim run prints it (default with --bug: that bug's stored schedule)")
+    private @Nullable String replay;
 
     @Option(
             names = "--shrink",
@@ -40,17 +42,19 @@ final class SimReplayCommand implements Callable<Integer> {
     @Option(
             names = "--bug",
             paramLabel = "NAME",
-            description = "plant this bug first; docs/reference/planted-bugs.md lists a schedule for each")
+            description = "plant this bug first; docs/reference/planted-bugs.md lists them")
     private @Nullable String bug;
 
     @Override
     public Integer call() throws UsageException {
-        Scenario scenario = ReplayString.parse(replay);
         PrintWriter out = spec.commandLine().getOut();
         if (bug != null) {
             return onPatchedClasses(PatchedClasses.bug(bug), out);
         }
-        SimReport report = Simulation.run(scenario);
+        if (replay == null) {
+            throw new UsageException("nothing to replay: give a replay string, or --bug NAME");
+        }
+        SimReport report = Simulation.run(ReplayString.parse(replay));
         if (shrink && !report.isClean()) {
             report = Simulation.run(Simulation.shrink(report, SHRINKING_RUNS_MAX));
         }
@@ -60,10 +64,14 @@ final class SimReplayCommand implements Callable<Integer> {
 
     private Integer onPatchedClasses(PlantedBug planted, PrintWriter out) throws UsageException {
         if (shrink) {
-            throw new UsageException("the schedules of planted bugs are already shrunk: remove --shrink");
+            throw new UsageException("sim planted shrinks the schedules of planted bugs: remove --shrink");
         }
+        String schedule = (replay == null
+                        ? StoredSchedules.shipped().of(planted).orElseThrow()
+                        : ReplayString.parse(replay))
+                .toString();
         World world = PatchedClasses.with(planted);
-        world.report(replay).forEach(line -> out.print(line + "\n"));
-        return world.violations(replay).isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        world.report(schedule).forEach(line -> out.print(line + "\n"));
+        return world.violations(schedule).isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 }

@@ -27,7 +27,6 @@ class PatchedClassesTest {
 
     @ParameterizedTest
     @FieldSource("BUGS")
-    @Tag("nightly")
     void everyPatchFitsTheShippedSourceAndCompiles(PlantedBug bug) throws UsageException {
         var sources = bug.patched(ShippedSources::of);
         assertTrue(PatchedCompiler.compile(sources).keySet().containsAll(sources.keySet()));

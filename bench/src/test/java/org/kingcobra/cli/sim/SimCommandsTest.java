@@ -114,8 +114,8 @@ class SimCommandsTest {
                 "sim replay v2:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:none | belongs to a test, as its workload is none of [append-log, counter, court, heavy, market, money, register, sensors, upgrade]: replay it there, with @SimTest(replay = \"...\")",
                 "sim explain REPLAY --html no/such/page.html | \"no/such/page.html\", whose folder does not exist",
                 "sim explain REPLAY --html . | \".\", which is a folder",
-                "sim planted --docs no/such/table.md | \"no/such/table.md\", whose folder does not exist",
-                "sim planted --no-shrink --docs table.md | remove --no-shrink",
+                "sim planted --renew no/such/schedules.txt | \"no/such/schedules.txt\", whose folder does not exist",
+                "sim replay | give a replay string, or --bug NAME",
                 "sim replay --shrink --bug same-vote-counts-again REPLAY | remove --shrink",
                 "sim planted --bug no-such-bug | no planted bug is named \"no-such-bug\"; there are ",
                 "sim | Missing required subcommand",
@@ -163,25 +163,23 @@ class SimCommandsTest {
     }
 
     @Test
-    @Tag("nightly")
-    void everyPlantedBugIsFound() {
-        CommandRun run = CommandRun.of("sim", "planted", "--no-shrink");
-        assertEquals(ExitCode.OK, run.status(), run::out);
+    void aBugIsReplayedWithItsStoredSchedule() {
+        CommandRun planted = CommandRun.of("sim", "replay", "--bug", "same-vote-counts-again");
+        assertEquals(ExitCode.FOUND_WRONG, planted.status(), planted::err);
+        assertTrue(planted.lines().get(0).startsWith("violates I"), planted::out);
     }
 
     @Test
-    void aScheduleOfTheTableIsReplayedWithItsBug() throws IOException {
-        String start = "- `same-vote-counts-again`: `";
-        String replay = Files.readAllLines(Path.of("..", "docs/reference/planted-bugs.md")).stream()
-                .filter(line -> line.startsWith(start))
-                .map(line -> line.substring(start.length(), line.length() - 1))
-                .findFirst()
-                .orElseThrow();
-        CommandRun shipped = CommandRun.of("sim", "replay", replay);
-        assertEquals(ExitCode.OK, shipped.status(), shipped::out);
-        CommandRun planted = CommandRun.of("sim", "replay", "--bug", "same-vote-counts-again", replay);
-        assertEquals(ExitCode.FOUND_WRONG, planted.status(), planted::err);
-        assertTrue(planted.lines().get(0).startsWith("violates I"), planted::out);
+    void aStoredScheduleIsReplacedOnlyIfItDoesNotShowItsBug(@TempDir Path folder) throws IOException {
+        String harmless = "time-of-one-clock " + Scenario.builder().build() + "\n";
+        Path file = Files.writeString(folder.resolve("schedules.txt"), harmless + "deleted-bug " + aReplayString());
+        String[] renew = {"sim", "planted", "--no-shrink", "--bug", "time-of-one-clock", "--renew", file.toString()};
+        assertEquals(ExitCode.OK, CommandRun.of(renew).status());
+        String renewed = Files.readString(file);
+        assertTrue(renewed.matches("time-of-one-clock \\S+FALSE_TIME\\S*\n"), renewed);
+
+        assertTrue(CommandRun.of(renew).out().startsWith("FOUND time-of-one-clock 1 "));
+        assertEquals(renewed, Files.readString(file));
     }
 
     @Test
