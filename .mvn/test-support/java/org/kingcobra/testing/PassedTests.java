@@ -108,11 +108,14 @@ public final class PassedTests {
         }
     }
 
-    /** Leaves out the methods that a {@link Recorder} has written down. */
+    /** Leaves out the methods that a {@link Recorder} has written down, and all modules but one that a property names. */
     public static final class Filter implements PostDiscoveryFilter {
         private final Set<String> passed = new HashSet<>();
+        private boolean isOtherModule;
 
         public Filter() {
+            String only = System.getProperty("kingcobra.only.module");
+            isOtherModule = only != null && !Path.of(only).equals(Path.of("").toAbsolutePath());
             folder("kingcobra.passed.omit").filter(Files::isDirectory).ifPresent(this::read);
         }
 
@@ -132,6 +135,9 @@ public final class PassedTests {
 
         @Override
         public FilterResult apply(TestDescriptor test) {
+            if (isOtherModule) {
+                return FilterResult.excluded("only another module is tested");
+            }
             return passed.contains(test.getUniqueId().toString())
                     ? FilterResult.excluded("it has passed in the first tier")
                     : FilterResult.included(null);

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -26,9 +25,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * Plants one bug at a time in the source of {@link Inventory}, and runs {@link InventorySimTest} on it. That test must fail
  * within its 100 schedules, with a report that names the record.
  */
-@Tag("nightly")
 class PlantedInventoryBugsIT {
-    private static final Path SOURCES = Path.of("src", "main", "java", "org", "kingcobra", "shop");
+    private static final Path SOURCES = Path.of("../cli/tools/src/main/java/org/kingcobra/shop");
     private static final Path TESTS = Path.of("src", "test", "java", "org", "kingcobra", "shop");
     private static final String FIELD = "private final ServiceMap<String, Stock> stock;";
     private static final String DEADLINE = "call.after(reserve.time(), new Deadline(id));";
@@ -50,7 +48,8 @@ class PlantedInventoryBugsIT {
         plant(FIELD, FIELD + " private long lastId;");
         plant("call.nextId()", "++lastId");
 
-        assertReport("I6 at .*: Reserve\\[sku=.* is answered with Hold\\[id=\\d+, .* alone with Hold\\[id=\\d+, ");
+        assertReport(
+                "I6 [a-z-]+ at .*: Reserve\\[sku=.* is answered with Hold\\[id=\\d+, .* alone with Hold\\[id=\\d+, ");
     }
 
     /** The timer of a confirmed hold is not cancelled, and then finds no hold. */
@@ -59,7 +58,7 @@ class PlantedInventoryBugsIT {
         plant("call.cancel(hold.timer());", "");
 
         assertReport(
-                "I17 at .* threw java.util.NoSuchElementException: No value present in the timer Deadline\\[hold=\\d+]",
+                "I17 [a-z-]+ at .* threw java.util.NoSuchElementException: No value present in the timer Deadline\\[hold=\\d+]",
                 "at planted.Inventory.lambda.*\\(Inventory.java:\\d+\\)");
     }
 
@@ -68,7 +67,8 @@ class PlantedInventoryBugsIT {
     void aLostDeadline() throws Exception {
         plant(DEADLINE, "stockOf(reserve.sku()).held() > 0 ? new TimerId(0, 0) : " + DEADLINE);
 
-        assertReport("I21 at .*when all timers were due: expected: <0>", "inventory holds\\[\\d+] = Hold\\[id=");
+        assertReport(
+                "I21 [a-z-]+ at .*when all timers were due: expected: <0>", "inventory holds\\[\\d+] = Hold\\[id=");
     }
 
     @Test
@@ -76,7 +76,7 @@ class PlantedInventoryBugsIT {
         plant(DEADLINE, "call.at(java.time.Instant.now().plus(reserve.time()), new Deadline(id));");
 
         assertReport(
-                "I6 at .*: Reserve\\[sku=.* is answered with Hold\\[",
+                "I6 [a-z-]+ at .*: Reserve\\[sku=.* is answered with Hold\\[",
                 "only replica \\d has:\\s+inventory holds.*\\s+inventory timer at .*: Deadline\\[");
     }
 
@@ -88,7 +88,7 @@ class PlantedInventoryBugsIT {
                 "Refusal.OUT_OF_STOCK, \"one of \" + new java.util.HashSet<>(java.util.List.of(Refusal.values())));");
 
         assertReport(
-                "I6 at .*: Reserve\\[sku=.* is answered with refused as OUT_OF_STOCK \\(one of .* alone with refused");
+                "I6 [a-z-]+ at .*: Reserve\\[sku=.* is answered with refused as OUT_OF_STOCK \\(one of .* alone with refused");
     }
 
     @Test
@@ -100,7 +100,7 @@ class PlantedInventoryBugsIT {
                 "service.query(StockOf.class,",
                 "service.command(Discard.class, (discard, call) -> change(discard.sku(), 0, 0)); service.query(StockOf.class,");
 
-        assertReport("I23 at .*adds Discard \\(declare it after service.since\\(2\\)\\)");
+        assertReport("I23 [a-z-]+ at .*adds Discard \\(declare it after service.since\\(2\\)\\)");
     }
 
     private void plant(String correct, String wrong) {

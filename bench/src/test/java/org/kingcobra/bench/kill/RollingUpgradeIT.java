@@ -110,7 +110,6 @@ public class RollingUpgradeIT {
     }
 
     @Test
-    @Tag("nightly") // It takes over a minute. InventoryUpgradeIT upgrades an embedded group in the second tier.
     void aClientSendsTheNewCommandThroughoutAndEveryAnswerIsTrue() {
         group.startAll();
         Client client = client();

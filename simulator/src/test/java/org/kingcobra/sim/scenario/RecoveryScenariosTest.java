@@ -88,9 +88,7 @@ class RecoveryScenariosTest {
         assertTrue(behaviours > 0, "nobody has misreported its checkpoint");
     }
 
-    /** The group decides twice as much in a status period as the log of the lagging replica holds. In about one run of
-     * eight the replica stays behind while the load lasts, and follows by state transfers.
-     */
+    /** The group decides twice as much in a status period as the log of the lagging replica holds. */
     @Test
     @Tag("full")
     void aReplicaCatchesUpWithAGroupThatOutrunsItsLog() {
@@ -102,13 +100,7 @@ class RecoveryScenariosTest {
                     return cluster.executed(0) - cluster.executed(3);
                 })
                 .toList();
-        assertTrue(
-                lags.stream()
-                                .filter(lag -> lag <= TestCluster.SETTINGS.window())
-                                .count()
-                        >= 4,
-                lags::toString);
-        assertTrue(Collections.max(lags) < 150, lags::toString);
+        assertTrue(Collections.max(lags) <= TestCluster.SETTINGS.window(), lags::toString);
     }
 
     @Test

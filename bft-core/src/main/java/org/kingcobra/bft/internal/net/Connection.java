@@ -5,8 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Throwables;
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
@@ -24,14 +22,11 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import javax.crypto.BadPaddingException;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -51,9 +46,6 @@ public final class Connection {
 
     /** The frames that a monitor may send at once. It gets one more with each tick. */
     static final int MONITOR_FRAMES = 64;
-
-    private static final Map<FrameKind, LongAdder> FRAMES_SENT =
-            Maps.immutableEnumMap(Maps.toMap(EnumSet.allOf(FrameKind.class), kind -> new LongAdder()));
 
     /** How long a refused connection stays open, unread. */
     private static final int LINGER_MILLIS = 1_000;
@@ -192,18 +184,12 @@ public final class Connection {
         silentTicks = 0;
     }
 
-    /** How many frames of each kind all connections of this JVM have queued. */
-    public static Map<FrameKind, Long> framesSent() {
-        return ImmutableMap.copyOf(Maps.transformValues(FRAMES_SENT, LongAdder::sum));
-    }
-
     /** Queues a frame and never blocks. If the other side does not read, the connection is closed. */
     public void send(FrameKind kind, ByteString payload) {
         if (isOpen()) {
             Packet packet = new Packet(kind, payload);
             hold(packet.heldBytes());
             queue.add(packet);
-            requireNonNull(FRAMES_SENT.get(kind)).increment();
             if (!isDraining.getAndSet(true)) {
                 transport.threads.execute(this::drain);
             }

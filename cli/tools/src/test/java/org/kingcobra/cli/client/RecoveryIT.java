@@ -1,4 +1,4 @@
-package org.kingcobra.cli.group;
+package org.kingcobra.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,6 @@ import org.kingcobra.server.KingCobra;
 
 /** An operator's worst day, with the command line and a process for each replica. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("nightly")
 class RecoveryIT {
     private static final ClientOptions LONG_TIMEOUT = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
 
