@@ -187,7 +187,8 @@ public interface Client extends AutoCloseable {
 
     /**
      * The faults of replicas that this client knows of: false answers that it has received, and faulty votes that
-     * replicas have reported. Each fault holds the signed bytes, and its kind says how much they prove.
+     * replicas have reported. Each is {@linkplain ReplicaFault#isProof() proved}, or only a suspicion. The client keeps
+     * the first 100 of each kind and replica. The group's own verdicts are in its {@link FaultRecord}.
      */
     List<ReplicaFault> faults();
 

@@ -15,10 +15,11 @@ import org.kingcobra.bft.model.Limits;
  * @param retryMillis the time until an unanswered envelope is resent; it doubles with each retry
  * @param timeoutMillis the time until an unanswered operation's outcome is reported as indeterminate. It also bounds an
  *     operation's wait for memory
- * @param verifiesEveryAnswer whether each answer counts only after its signature is checked. Otherwise the client
- *     accepts f+1 equal answers on authenticated links, and checks a random share. Both are safe with f faulty
- *     replicas. With this option, even more of them cannot give a false answer without signing it. It costs up to f+1
- *     signature checks an envelope
+ * @param verifiesEveryAnswer whether the client checks the signature of each answer, asks every replica, and orders
+ *     its reads. Then even f+1 faulty replicas must sign a false answer, and the client then has them
+ *     convicted. Otherwise the client accepts f+1 equal answers on authenticated links, and checks a random share. Both
+ *     are safe with f faulty replicas. The option costs n answers and up to f+1 signature checks an envelope. Only
+ *     {@link Describe} stays an unordered, unsigned read
  */
 public record ClientOptions(
         int envelopesInFlight,

@@ -44,7 +44,8 @@ public record Conviction(
             case VOTED_TWICE -> "voted twice on batch " + offenceSequence;
             case PROPOSED_A_FORGERY -> "proposed a forged command for batch " + offenceSequence;
             case HID_A_LOCK -> "hid its vote on batch " + offenceSequence + " from a new leader";
-            case LEFT_OUT_A_BATCH, ANSWERED_SOMETHING_ELSE -> "gave a wrong answer"; // Only the client can see these.
+            case LEFT_OUT_A_BATCH, ANSWERED_SOMETHING_ELSE, DISPUTED, UNSIGNED_ANSWER, FALSE_READ ->
+                "gave a wrong answer"; // Only the client can see these.
         };
     }
 }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica has signed something that no correct replica signs. That need not be malice: a service that is not
- * deterministic makes an honest replica faulty too.
+ * A replica has sent something that no correct replica sends. It is {@linkplain #isProof() proved}, or only a suspicion.
+ * That need not be malice: a service that is not deterministic makes an honest replica faulty too.
  *
  * @param replica the signer's id. After a reconfiguration another key may have that id, so ask {@code OfflineVerifier}
  *     for the key
  * @param operation the operation that was answered, if the fault is an answer to one
  * @param evidence an encoded {@code SignedReply}, or encoded {@code Evidence} about the replica's votes. Anybody can
- *     check either against the group's configurations
+ *     check either against the group's configurations. It is empty if the replica has signed nothing
  * @param contradictedBy the encoded {@code SignedReply} messages of at least f+1 other replicas; empty if the kind
  *     needs none
  * @param accepted the reply on which f+1 replicas agreed, if there is one
@@ -26,7 +26,10 @@ public record ReplicaFault(
         Optional<Reply> accepted) {
     /** The kinds of faults. They differ in how much they prove to a third party. */
     public enum Kind {
-        /** Two replies name the same batch and differ. That is proof for anybody. */
+        /**
+         * The replica has signed other results for a batch than the group's. A client lists this only if a quorum has
+         * signed the true ones, so f+1 faulty replicas cannot blame a correct one by their answers.
+         */
         CONTRADICTS_ITS_BATCH,
         /**
          * The replica omitted a batch that others signed, and reports another result for the operation. Only
@@ -37,7 +40,7 @@ public record ReplicaFault(
         SIGNED_NONSENSE,
         /**
          * The replica answered another client, answered operations that were never sent, or gave the wrong number of
-         * results. Only the client knows what it sent and received.
+         * results. Or it named another history, or a batch that cannot hold the operation. Only the client knows what it sent and received.
          */
         ANSWERED_SOMETHING_ELSE,
         /** The replica voted for two different batches in one slot. That is proof by itself. */
@@ -48,7 +51,19 @@ public record ReplicaFault(
          * The replica accepted a batch, and denied that in a later leader change. That is proof by itself. Only an
          * audit of folders finds it.
          */
-        HID_A_LOCK
+        HID_A_LOCK,
+        /**
+         * f+1 replicas have signed other results for the same batch, but no quorum has yet. That is a suspicion: if
+         * more than f replicas are faulty, this one may be right. The group's {@link FaultRecord} decides.
+         */
+        DISPUTED,
+        /** An answer on the replica's link lacks its signature. That is a suspicion, because anybody could have made it. */
+        UNSIGNED_ANSWER,
+        /**
+         * The replica answered an unordered read differently from f+1 others in the same state. That is a suspicion,
+         * because such answers are not signed.
+         */
+        FALSE_READ
     }
 
     public ReplicaFault {
@@ -71,8 +86,11 @@ public record ReplicaFault(
         this(kind, replica, Optional.empty(), evidence, List.of(), Optional.empty());
     }
 
-    /** Whether the signed bytes alone convince a third party. */
+    /** Whether signatures prove the fault. Otherwise it is a suspicion, which convicts nobody. */
     public boolean isProof() {
-        return kind != Kind.LEFT_OUT_A_BATCH && kind != Kind.ANSWERED_SOMETHING_ELSE;
+        return switch (kind) {
+            case CONTRADICTS_ITS_BATCH, SIGNED_NONSENSE, VOTED_TWICE, PROPOSED_A_FORGERY, HID_A_LOCK -> true;
+            case LEFT_OUT_A_BATCH, ANSWERED_SOMETHING_ELSE, DISPUTED, UNSIGNED_ANSWER, FALSE_READ -> false;
+        };
     }
 }

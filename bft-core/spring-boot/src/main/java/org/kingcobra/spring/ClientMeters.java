@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.metrics.FaultMeters;
 
 /** The meters of the application's client. */
 final class ClientMeters implements MeterBinder {
@@ -31,9 +32,7 @@ final class ClientMeters implements MeterBinder {
         Gauge.builder("kingcobra.client.overloaded", () -> client.isGroupOverloaded() ? 1 : 0)
                 .description("1 while the group answers BUSY")
                 .register(registry);
-        Gauge.builder("kingcobra.client.faults", () -> client.faults().size())
-                .description("Faults of replicas that this client knows of")
-                .register(registry);
+        new FaultMeters(client).bindTo(registry);
         if (client instanceof TrackedClient tracked) {
             Gauge.builder("kingcobra.client.pending", tracked::pendingCalls)
                     .description("Calls that wait for their answer")

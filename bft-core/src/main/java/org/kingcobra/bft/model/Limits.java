@@ -22,6 +22,9 @@ public final class Limits {
     /** The largest proof against a replica that the group judges and keeps. It fits into a replica's envelope. */
     public static final int ACCUSATION_BYTES_MAX = 32 << 10;
 
+    /** The group judges signed replies of this many of its newest batches. */
+    public static final int JUDGED_BATCHES = 1 << 14;
+
     /** The most operations in one envelope. */
     public static final int ENVELOPE_OPERATIONS_MAX = 8_192;
 
@@ -86,6 +89,11 @@ public final class Limits {
     /** The highest operation number that an envelope may hold in the batch of this sequence. */
     public static long operationMax(long sequence) {
         return sequence * OPERATIONS_PER_BATCH;
+    }
+
+    /** The first batch that may hold an operation of this number. It is the inverse of {@link #operationMax}. */
+    public static long firstBatchOf(long operation) {
+        return (operation - 1) / OPERATIONS_PER_BATCH + 1;
     }
 
     /**

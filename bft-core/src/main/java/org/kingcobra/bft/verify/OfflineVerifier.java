@@ -38,12 +38,7 @@ public final class OfflineVerifier {
      * @param root the Merkle root over all replies and events of the batch
      * @param history in which the batch was ordered. Statements about different histories contradict nothing
      */
-    public record AttestedBatch(int replica, long sequence, Digest root, Digest history) {
-        /** Whether the replica repeated a reply from memory. Such a reply names no batch and contradicts nothing. */
-        public boolean isRecalled() {
-            return sequence == SignedReplies.NO_BATCH;
-        }
-    }
+    public record AttestedBatch(int replica, long sequence, Digest root, Digest history) {}
 
     private final ConfigurationChain chain;
     private final SignatureCheck signatures;
@@ -156,8 +151,7 @@ public final class OfflineVerifier {
     }
 
     private Optional<SignedReplies.Verified> verified(SignedReply reply, Configuration keys) {
-        return SignedReplies.verifyAnswer(reply, chain.groupId(), keys, signatures)
-                .toOptional();
+        return SignedReplies.verify(reply, chain.groupId(), keys, signatures).toOptional();
     }
 
     /** Tries each key of the replica id that the reply names once, newest first. */

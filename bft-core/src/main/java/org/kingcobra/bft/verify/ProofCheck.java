@@ -96,7 +96,7 @@ final class ProofCheck {
         checkArgument(parts.size() > 2, "expected a request, an entry and signatures");
         BatchEntry entry = BatchEntry.decode(parts.get(1));
         checkArgument(entry.group().equals(chain.groupId().bytes()), "its entry belongs to another group");
-        checkArgument(entry.sequence() != SignedReplies.NO_BATCH, "its entry belongs to no batch");
+        checkArgument(entry.sequence() >= 1, "its entry belongs to no batch");
         List<CoseReceipt> receipts = parts.subList(2, parts.size()).stream()
                 .map(part -> CoseReceipt.decode(part, entry.group()))
                 .toList();

@@ -215,7 +215,8 @@ class SocketAttacksIT {
             assertTrue(intruder.receive(FrameKind.REPORT, answers::add).isPresent());
         }
         int replies = Collections.frequency(answers, FrameKind.REPLY);
-        assertTrue(replies > 0 && replies < 100, replies + " replies");
+        assertTrue(replies <= 1, replies + " replies"); // The batch's own answer may be late.
+        assertTrue(answers.contains(FrameKind.SPENT), answers::toString);
     }
 
     @Test

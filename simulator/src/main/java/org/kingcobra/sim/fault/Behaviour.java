@@ -42,6 +42,8 @@ public enum Behaviour {
     INVALID_SIGNATURES,
     /** Answers commands and reads with false results. */
     FALSE_REPLIES,
+    /** Gives false results under another batch, another history or an invalid signature, to escape a conviction. */
+    EVASIVE_REPLIES,
     /** Votes, but withholds batches and states from one peer. */
     WITHHOLDING,
     /** As leader never orders one client's envelopes. */

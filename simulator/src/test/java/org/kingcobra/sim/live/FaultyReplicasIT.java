@@ -62,7 +62,8 @@ class FaultyReplicasIT {
             Behaviour.RECANTING,
             Behaviour.FORGER,
             Behaviour.DOUBLE_VOTER,
-            Behaviour.FALSE_REPLIES);
+            Behaviour.FALSE_REPLIES,
+            Behaviour.EVASIVE_REPLIES);
 
     /** A slow leader takes almost a second for each round. */
     private int slowAnswers = 64;

@@ -23,7 +23,7 @@ class ReadScenariosTest {
     private static final int SEEDS = 10;
 
     @ParameterizedTest
-    @ValueSource(strings = {"STALE", "FALSE_REPLIES"})
+    @ValueSource(strings = {"STALE", "FALSE_REPLIES", "EVASIVE_REPLIES"})
     @Attack("L18")
     void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behaviour) {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {

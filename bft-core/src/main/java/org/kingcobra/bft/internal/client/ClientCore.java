@@ -3,12 +3,10 @@ package org.kingcobra.bft.internal.client;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Table;
-import com.google.common.collect.TreeBasedTable;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,8 +30,10 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 
 /**
  * One client of a group: gathers operations into signed envelopes, resends unanswered ones, accepts f+1 equal answers,
@@ -46,11 +46,8 @@ public final class ClientCore<C> {
     /** The retry interval doubles with each retry, up to this multiple of the first interval. */
     private static final int RETRY_GROWTH_MAX = 8;
 
-    /** A key is accused again only after this time. The group may have refused the proof, or lifted the conviction. */
-    private static final long ACCUSE_AGAIN_MICROS = 60_000_000;
-
-    /** An accusation holds the whole false reply up to this size, so that people can read it. */
-    private static final int ACCUSED_REPLY_BYTES_MAX = 4 << 10;
+    /** An answer counts only if it is at most this many batches old. That leaves as many for an accusation. */
+    static final int ANSWER_AGE_BATCHES_MAX = Limits.JUDGED_BATCHES / 2;
 
     /** One envelope in this many is audited: all replicas answer, and each signature is checked. */
     static final int ENVELOPES_PER_AUDIT = 64;
@@ -68,7 +65,7 @@ public final class ClientCore<C> {
      * @param timeoutMicros the time until the outcome of an unanswered operation counts as indeterminate
      * @param readMicros the time until an unordered read is repeated; 0 orders every read
      * @param routes whether small envelopes go to the leader alone (rule 23). Otherwise all go to every replica
-     * @param verifiesAll whether an answer counts only after its signature is checked
+     * @param verifiesAll whether an answer counts only after its signature is checked. Then all replicas answer, and reads are ordered
      */
     public record Settings(
             int envelopesInFlight,
@@ -84,12 +81,15 @@ public final class ClientCore<C> {
     public interface ClientIo<C> {
         Genesis genesis();
 
+        /** The history whose answers count; empty until the client has learned it. */
+        Optional<Digest> history();
+
         /** The newest configuration that the client has verified. */
         Configuration configuration();
 
         /**
          * An operation number at which a client with nothing in flight can continue, even if the group has forgotten
-         * it.
+         * it. The batches that cannot hold this number are past.
          */
         long freshOperation();
 
@@ -118,6 +118,7 @@ public final class ClientCore<C> {
 
     private final ClientIo<C> io;
     private final Settings settings;
+    private final Digest group;
     private final ClientInstance self;
     private final EnvelopeSigner signer;
     private final OperationQueue<C> queue;
@@ -129,8 +130,7 @@ public final class ClientCore<C> {
     /** By the number of the operation. */
     private final TreeMap<Long, ReceiptCollector<C>> receipts = new TreeMap<>();
 
-    /** When each key was last accused of each kind of fault. So proof that the group refuses blocks no other kind. */
-    private final Table<ClientId, ReplicaFault.Kind, Long> accusedMicros = TreeBasedTable.create();
+    private final Accusations accusations;
 
     /** The key of the last valid signature on each replica's link. */
     private final Map<Integer, ClientId> linkKeys = new TreeMap<>();
@@ -157,12 +157,14 @@ public final class ClientCore<C> {
         this.io = io;
         this.settings = settings;
         this.self = new ClientInstance(identity.id(), instance);
-        this.signer = new EnvelopeSigner(io.genesis().groupId(), identity, instance);
+        this.group = io.genesis().groupId();
+        this.signer = new EnvelopeSigner(group, identity, instance);
         this.queue = new OperationQueue<>(settings, firstNumber);
         this.configuration = io.configuration();
-        this.reads = new UnorderedReads<>(configuration, settings.readMicros(), queue, effects::add);
+        this.reads = new UnorderedReads<>(configuration, settings, queue, effects::add);
         this.backoff = new Backoff<>(configuration.size(), settings, effects::add);
         this.choice = new ReplicaChoice(self, configuration, settings.retryMicros(), io::isLinked);
+        this.accusations = new Accusations(io::configuration, settings, this::addAccusation);
     }
 
     public ClientInstance instance() {
@@ -319,10 +321,12 @@ public final class ClientCore<C> {
         long floor = sent.floor(first);
         boolean isOpenAudit = nowMicros >= nextAuditMicros || asked.get(0).wantsReceipt();
         // The rest of an envelope keeps that envelope's time, so it would seem late at the leader.
-        Optional<Routing> routing = route(asked, isOpenAudit || sentMicros < nowMicros, nowMicros);
+        Optional<Routing> routing =
+                route(asked, isOpenAudit || settings.verifiesAll() || sentMicros < nowMicros, nowMicros);
         ByteString bytes = signer.sign(first, floor, operations, routing);
 
         ReplyCollector collector = ReplyCollector.ofReplies(io::configuration, this::verify, this::trustsLink);
+        collector.ignoreBefore(Limits.firstBatchOf(io.freshOperation()));
         if (isOpenAudit || io.draw(ENVELOPES_PER_AUDIT) == 0) { // Nothing in the envelope shows a drawn audit.
             collector.audit();
             nextAuditMicros = nowMicros + AUDIT_MICROS;
@@ -425,11 +429,22 @@ public final class ClientCore<C> {
         return sent.parse(leaf);
     }
 
-    /** A replica may send anything. Only answers to this client's own envelopes count. */
+    /**
+     * A replica may send anything. An answer counts only if it is to this client's own envelope, and in a form that the
+     * group would judge: it names the client's history, and a batch that is neither before the request nor long past.
+     */
     public void receive(int replica, SignedReply reply, long nowMicros) {
-        Optional<EnvelopeAnswer> answer = sent.parse(reply.getLeaf())
-                .filter(claimed ->
-                        claimed.isTo(self) && claimed.firstOperation() >= 1 && SignedReplies.isOfAPossibleBatch(reply));
+        Optional<Digest> history = io.history();
+        if (history.isEmpty()) {
+            return; // It has sent nothing yet.
+        }
+        long batch = SignedReplies.batchIn(group, history.get(), reply).orElse(0);
+        Optional<EnvelopeAnswer> answer = Optional.of(reply)
+                .filter(any -> any.getSerializedSize() <= ReceivedAnswers.ANSWER_BYTES_MAX)
+                .flatMap(any -> sent.parse(any.getLeaf()))
+                .filter(claimed -> claimed.isTo(self)
+                        && claimed.firstOperation() >= 1
+                        && batch >= Limits.firstBatchOf(claimed.firstOperation()));
         if (answer.isEmpty()) {
             effects.add(new ClientEffect.Unasked<>(replica, reply));
             return;
@@ -441,29 +456,22 @@ public final class ClientCore<C> {
         if (first >= queue.nextNumber() || isOfAnotherLength) {
             effects.add(new ClientEffect.Unasked<>(replica, reply));
         }
+        Optional<ReplyCollector> collector = sent.collector(first);
+        collector.ifPresent(
+                kept -> kept.ignoreBefore(Limits.firstBatchOf(io.freshOperation()) - ANSWER_AGE_BATCHES_MAX));
+        if (collector.filter(kept -> batch < kept.firstBatch()).isPresent()) {
+            return; // A correct replica may lag that far, so this is no suspicion.
+        }
         Optional<ClientEffect<C>> outcome = Optional.empty();
         if (envelope.isPresent()) {
             outcome = collect(envelope.get(), replica, reply, nowMicros);
         } else {
             sent.addLate(first, replica, reply);
         }
-        sent.answered(first)
-                .ifPresent(done -> done.collector().dissenters().forEach(other -> choice.passOver(other, nowMicros)));
         // The faults come before the outcome, so that a caller that has the reply finds them.
-        for (ReplicaFault fault : sent.faults(operation(first))) {
-            effects.add(new ClientEffect.Blame<>(fault));
-            choice.passOver(fault.replica(), nowMicros);
-            addAccusation(fault, nowMicros);
-        }
-        // The group can judge such an answer by its own record of the batch.
-        sent.answered(first)
-                .ifPresent(done -> done.collector()
-                        .unrefuted()
-                        .forEach(claimed -> addAccusation(
-                                claimed.replica(),
-                                ReplicaFault.Kind.LEFT_OUT_A_BATCH,
-                                claimed.reply().toByteString(),
-                                nowMicros)));
+        sent.answered(first).ifPresent(done -> blame(first, done.collector(), nowMicros));
+        collector.ifPresent(kept -> kept.takeUnsigned()
+                .forEach(unsigned -> effects.add(new ClientEffect.Unasked<>(unsigned.replica(), unsigned.reply()))));
         outcome.ifPresent(effects::add);
         ReceiptCollector<C> receipt = receipts.get(first);
         if (receipt != null) {
@@ -499,40 +507,44 @@ public final class ClientCore<C> {
         if (!collector.isDisputed()) {
             choice.onRoundTrip(Math.max(0, nowMicros - afterFirstMicros - envelope.sentMicros()));
         }
+        if (settings.verifiesAll()
+                && collector.accepted().isPresent()
+                && !envelope.operations().stream().map(Asked::operation).allMatch(CoreCommands::isAccusation)) {
+            accusations.awaitQuorum(envelope.firstOperation(), collector.believed(), nowMicros);
+        }
         return Optional.of(finish(envelope, nowMicros));
+    }
+
+    /** Lists and submits what the answers to a finished envelope show. */
+    private void blame(long first, ReplyCollector collector, long nowMicros) {
+        collector.disputes().forEach(dispute -> accusations.onDispute(dispute, nowMicros));
+        if (settings.verifiesAll()
+                && collector.isSupportedBy(configuration.size().quorum())) {
+            accusations.onQuorum(first);
+        }
+        collector.dissenters().forEach(other -> choice.passOver(other, nowMicros));
+        for (ReplicaFault fault : sent.faults(operation(first))) {
+            effects.add(new ClientEffect.Blame<>(fault));
+            choice.passOver(fault.replica(), nowMicros);
+            accusations.onFault(fault, nowMicros);
+        }
     }
 
     /** Submits a fault that the shell has found in a reply or an event, if that is proof (rule 20). */
     public void accuse(ReplicaFault fault, long nowMicros) {
-        addAccusation(fault, nowMicros);
+        accusations.onFault(fault, nowMicros);
         flush(nowMicros);
     }
 
-    private void addAccusation(ReplicaFault fault, long nowMicros) {
-        if (fault.isProof()) {
-            addAccusation(fault.replica(), fault.kind(), fault.evidence(), nowMicros);
-        }
+    /** Submits a dispute about an event. */
+    public void accuse(ReplyCollector.Dispute dispute, long nowMicros) {
+        accusations.onDispute(dispute, nowMicros);
+        flush(nowMicros);
     }
 
-    private void addAccusation(int replica, ReplicaFault.Kind kind, ByteString evidence, long nowMicros) {
-
-        Optional<ClientId> accused = io.configuration()
-                .key(replica)
-                .filter(key -> nowMicros - accusedMicros.row(key).getOrDefault(kind, nowMicros - ACCUSE_AGAIN_MICROS)
-                        >= ACCUSE_AGAIN_MICROS);
-        if (hasEnded || accused.isEmpty()) {
-            return;
-        }
-        try {
-            ByteString command = CoreCommands.accuseOfReply(
-                    SignedReply.parseFrom(evidence), Math.min(ACCUSED_REPLY_BYTES_MAX, settings.envelopeBytes()));
-
-            if (command.size() <= ACCUSED_REPLY_BYTES_MAX) { // A malformed attestation may have any size.
-                accusedMicros.put(accused.get(), kind, nowMicros);
-                add(new RequestedOperation(CoreCommands.TAG, command), io.accuser());
-            }
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("expected a fault whose evidence is a reply", e);
+    private void addAccusation(ByteString command) {
+        if (!hasEnded) {
+            add(new RequestedOperation(CoreCommands.TAG, command), io.accuser());
         }
     }
 
@@ -551,6 +563,12 @@ public final class ClientCore<C> {
             sent.awaited(busy.firstOperation())
                     .filter(envelope -> !envelope.isOverdue())
                     .ifPresent(envelope -> refused(envelope, replica, busy.reason(), nowMicros));
+        } else if (notice instanceof Notice.Spent spent
+                && spent.envelope().sender().equals(self)) {
+            sent.awaited(spent.envelope().firstOperation())
+                    .filter(envelope -> !envelope.isOverdue())
+                    .ifPresent(envelope ->
+                            onSpent(envelope, replica, spent.envelope().hasExpired(), nowMicros));
         } else if (notice instanceof Notice.Leader leader && choice.onHint(replica, leader.hint())) {
             askAllIf(envelope -> !envelope.wentTo(choice.leader()));
         }
@@ -561,6 +579,39 @@ public final class ClientCore<C> {
         backoff.refused(envelope, replica, reason, nextNumber(), nowMicros);
         if (envelope.wentTo(replica)) {
             askAll(envelope);
+        }
+    }
+
+    /**
+     * On SPENT: ask all. If a quorum says that the envelope has expired, its outcome stays unknown. If f+1 replicas say that
+     * it is spent, recall its answer.
+     */
+    private void onSpent(OutgoingEnvelope<C> envelope, int replica, boolean hasExpired, long nowMicros) {
+        envelope.spentAt(replica, hasExpired);
+        askAll(envelope);
+        if (envelope.hasExpired(configuration)) {
+            List<Reply> expired = Collections.nCopies(envelope.operations().size(), Reply.refused(CoreStatus.EXPIRED));
+            effects.add(finish(envelope, expired, nowMicros));
+            flush(nowMicros);
+        } else if (envelope.takeRecall(configuration)) {
+            recall(envelope);
+        }
+    }
+
+    /**
+     * Orders a RECALL, whose batch answers the envelope again. Nobody awaits the RECALL's own result: if it is lost, the
+     * envelope's next retry leads to another one.
+     */
+    private void recall(OutgoingEnvelope<C> envelope) {
+        long number = queue.nextNumber();
+        long floor = sent.floor(number);
+        if (number - floor < Limits.WINDOW_OPERATIONS) {
+            queue.skipTo(number + 1);
+            ByteString command = CoreCommands.recall(
+                    envelope.firstOperation(), envelope.operations().size());
+            List<RequestedOperation> operations = List.of(new RequestedOperation(CoreCommands.TAG, command));
+            effects.add(new ClientEffect.Send<>(
+                    signer.sign(number, floor, operations), number, floor, operations, OptionalInt.empty()));
         }
     }
 
@@ -575,12 +626,17 @@ public final class ClientCore<C> {
     }
 
     private ClientEffect<C> finish(OutgoingEnvelope<C> envelope, long nowMicros) {
-        List<Asked<C>> asked = envelope.operations();
-        Optional<ByteString> leaf = envelope.collector().accepted();
-        List<Reply> replies = leaf.flatMap(envelope.collector()::parse)
+        List<Reply> replies = envelope.collector()
+                .accepted()
+                .flatMap(envelope.collector()::parse)
                 .filter(envelope::isAnsweredBy)
                 .map(EnvelopeAnswer::replies)
                 .orElse(List.of());
+        return finish(envelope, replies, nowMicros);
+    }
+
+    private ClientEffect<C> finish(OutgoingEnvelope<C> envelope, List<Reply> replies, long nowMicros) {
+        List<Asked<C>> asked = envelope.operations();
         boolean hasExpired = false;
         for (Reply reply : replies) {
             hasExpired |= reply.is(CoreStatus.EXPIRED);
@@ -597,7 +653,10 @@ public final class ClientCore<C> {
             send(first + replies.size(), asked.subList(replies.size(), asked.size()), envelope.sentMicros(), nowMicros);
         }
         return new ClientEffect.Answered<>(
-                operation(first), callers.subList(0, replies.size()), replies, leaf.orElseThrow());
+                operation(first),
+                callers.subList(0, replies.size()),
+                replies,
+                envelope.collector().accepted().orElse(ByteString.EMPTY));
     }
 
     private OperationId operation(long number) {
@@ -611,7 +670,8 @@ public final class ClientCore<C> {
 
     /** As {@link #nextWakeMicros}, for reads, BUSY and the named replicas. A shell that ticks periodically needs only this. */
     public long nextShortWakeMicros() {
-        return Longs.min(backoff.nextWakeMicros(), reads.nextWakeMicros(), nextWaitEndMicros());
+        return Longs.min(
+                backoff.nextWakeMicros(), reads.nextWakeMicros(), nextWaitEndMicros(), accusations.nextWakeMicros());
     }
 
     /** Resends unanswered envelopes, and times out those that have waited too long. */
@@ -629,6 +689,7 @@ public final class ClientCore<C> {
         endWaits(nowMicros);
         backoff.tick(nowMicros);
         reads.tick(nowMicros);
+        accusations.tick(nowMicros);
         sent.forgetBeyond(io.pastBytesMax());
         flush(nowMicros);
     }

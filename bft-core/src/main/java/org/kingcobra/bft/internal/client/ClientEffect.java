@@ -45,7 +45,7 @@ public sealed interface ClientEffect<C> {
      *
      * @param first the first operation; the others have the following numbers
      * @param callers one for each reply
-     * @param leaf the encoded answer
+     * @param leaf the encoded answer; empty if a quorum has reported that the envelope has expired
      */
     record Answered<C>(OperationId first, List<C> callers, List<Reply> replies, ByteString leaf)
             implements ClientEffect<C> {
@@ -72,12 +72,12 @@ public sealed interface ClientEffect<C> {
         }
     }
 
-    /** Signed answers show that a replica is faulty. */
+    /** Answers prove or suggest that a replica is faulty. */
     record Blame<C>(ReplicaFault fault) implements ClientEffect<C> {}
 
     /**
-     * A reply that is malformed, or that this client has not asked for. If the replica has signed it, the replica is
-     * faulty.
+     * A reply that is malformed, lacks its sender's signature, or that this client has not asked for. The shell decides
+     * what that shows.
      */
     record Unasked<C>(int replica, SignedReply reply) implements ClientEffect<C> {}
 }

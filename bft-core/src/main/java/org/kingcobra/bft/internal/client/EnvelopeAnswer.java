@@ -6,6 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.util.Wire;
@@ -88,8 +89,8 @@ public record EnvelopeAnswer(
 
     /**
      * Whether a correct replica cannot give this answer if another correct one has given {@code other}, in any batch.
-     * An operation executes once, so it has one result. But answers may differ in whether a result fitted, has expired
-     * or was forgotten.
+     * An operation executes once, so it has one result. But answers may differ in whether a result fitted, was put off,
+     * has expired or was forgotten.
      */
     public boolean contradicts(EnvelopeAnswer other) {
         boolean contradicts = resultCount != other.resultCount;
@@ -101,8 +102,16 @@ public record EnvelopeAnswer(
         return contradicts;
     }
 
+    /** Whether this answer has a result that {@code other} reports as put off, expired or forgotten. Both may be true. */
+    boolean knowsMoreThan(EnvelopeAnswer other) {
+        return IntStream.range(0, Math.min(replies.size(), other.replies.size()))
+                .anyMatch(i -> isFinal(replies.get(i)) && !isFinal(other.replies.get(i)));
+    }
+
     private static boolean isFinal(Reply reply) {
-        return !reply.is(CoreStatus.EXPIRED) && !reply.is(CoreStatus.RESULT_FORGOTTEN);
+        return !reply.is(CoreStatus.EXPIRED)
+                && !reply.is(CoreStatus.RESULT_FORGOTTEN)
+                && !reply.is(CoreStatus.CHANGE_PENDING);
     }
 
     /** Whether the answer only says that all operations must be resent. */

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -129,6 +130,29 @@ public final class FastRead {
             return Next.ASK_AGAIN;
         }
         return counted().size() < size.n() ? Next.WAIT : Next.FALL_BACK;
+    }
+
+    /** The replicas whose result differs from that of f+1 others that have executed the same batches. */
+    List<Integer> outvoted() {
+        Collection<ReadResponse> all = newest.values();
+        if (all.stream().map(ReadResponse::digest).distinct().count() <= 1) {
+            return List.of();
+        }
+        return newest.entrySet().stream()
+                .filter(own -> all.stream()
+                        .filter(other ->
+                                other.mark().executed() == own.getValue().mark().executed()
+                                        && !other.digest().equals(own.getValue().digest()))
+                        .anyMatch(other -> supporters(other) >= size.oneCorrect()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private long supporters(ReadResponse answer) {
+        return newest.values().stream()
+                .filter(other -> other.mark().executed() == answer.mark().executed()
+                        && other.digest().equals(answer.digest()))
+                .count();
     }
 
     /** The result on which f+1 sufficiently recent answers agree. */

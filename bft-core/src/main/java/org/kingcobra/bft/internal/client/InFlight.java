@@ -22,7 +22,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.membership.Configuration;
 
 /** A client's sent envelopes: those in flight, those that have timed out but can be retried, and answered ones. */
 final class InFlight<C> {
@@ -137,7 +137,7 @@ final class InFlight<C> {
     long floor(long sending) {
         while (!awaited.isEmpty()
                 && awaited.firstEntry().getValue().isOverdue()
-                && sending - awaited.firstKey() >= Limits.WINDOW_OPERATIONS) {
+                && sending - awaited.firstKey() >= OperationQueue.OPERATIONS_AHEAD_MAX) {
             awaited.pollFirstEntry();
         }
         return awaited.isEmpty() ? sending : Math.min(sending, awaited.firstKey());
@@ -186,6 +186,13 @@ final class InFlight<C> {
         if (recent.size() > LATE_ENVELOPES_MAX) {
             forgetIf(recent.remove(), answer -> !answer.mayBeAskedFor());
         }
+    }
+
+    /** The answers to an envelope, if it is awaited or still kept. */
+    Optional<ReplyCollector> collector(long firstOperation) {
+        return awaited(firstOperation)
+                .map(OutgoingEnvelope::collector)
+                .or(() -> answered(firstOperation).map(Answered::collector));
     }
 
     /** Takes an answer to an envelope that needs no further one, if that is still kept. */
@@ -293,6 +300,11 @@ final class InFlight<C> {
         private long retryMicros;
         private boolean overdue;
         private boolean abandoned;
+        private boolean isRecalled;
+
+        /** The replicas that have reported it as spent, and whether it has expired there. */
+        private final Map<Integer, Boolean> spentAt = new TreeMap<>();
+
         private Optional<Routing> routing = Optional.empty();
         private OptionalLong firstAnswerMicros = OptionalLong.empty();
 
@@ -347,6 +359,7 @@ final class InFlight<C> {
             retryMicros = firstRetryMicros;
             nextRetryMicros = nowMicros + firstRetryMicros;
             overdue = false;
+            isRecalled = false;
         }
 
         long sentMicros() {
@@ -385,7 +398,25 @@ final class InFlight<C> {
             }
             retryMicros = Math.min(2 * retryMicros, retryMaxMicros);
             nextRetryMicros = nowMicros + retryMicros;
+            isRecalled = false;
             return true;
+        }
+
+        void spentAt(int replica, boolean hasExpired) {
+            spentAt.put(replica, hasExpired);
+        }
+
+        /** Whether a quorum of the voters has reported that it has expired. */
+        boolean hasExpired(Configuration group) {
+            spentAt.keySet().removeIf(replica -> !group.votes(replica));
+            return Collections.frequency(spentAt.values(), true) >= group.size().quorum();
+        }
+
+        /** Whether to recall its answer now: f+1 replicas have reported it as spent. That happens once between two retries. */
+        boolean takeRecall(Configuration group) {
+            boolean isDue = !isRecalled && spentAt.size() >= group.size().oneCorrect() && spentAt.containsValue(false);
+            isRecalled |= isDue;
+            return isDue;
         }
 
         List<Asked<C>> operations() {

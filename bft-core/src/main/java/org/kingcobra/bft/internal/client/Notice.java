@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.client;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.Optional;
+import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.util.Wire;
@@ -18,6 +19,9 @@ public sealed interface Notice {
 
     /** The replica follows another leader than the client assumes, or has just lost the lead. */
     record Leader(LeaderHint hint) implements Notice {}
+
+    /** The replica will not order an envelope again, so the client must recall its answer. */
+    record Spent(SpentEnvelope envelope) implements Notice {}
 
     /** The replica has no capacity for an envelope now. */
     record Busy(ClientInstance client, long firstOperation, String reason) implements Notice {

@@ -20,6 +20,9 @@ final class OperationQueue<C> {
         }
     }
 
+    /** How far queued operations go beyond the floor. The rest of the window is for recalls of lost answers. */
+    static final int OPERATIONS_AHEAD_MAX = Limits.WINDOW_OPERATIONS - 256;
+
     private final ClientCore.Settings settings;
     private final ArrayDeque<Asked<C>> waiting = new ArrayDeque<>();
     private long nextNumber;
@@ -73,7 +76,7 @@ final class OperationQueue<C> {
     List<Asked<C>> take(long floor) {
         List<Asked<C>> taken = new ArrayList<>();
         long bytes = 0;
-        long most = Math.min(settings.envelopeOperations(), floor + Limits.WINDOW_OPERATIONS - nextNumber);
+        long most = Math.min(settings.envelopeOperations(), floor + OPERATIONS_AHEAD_MAX - nextNumber);
         while (!waiting.isEmpty() && taken.size() < most) {
             bytes += bytes(waiting.element());
             if (!taken.isEmpty()

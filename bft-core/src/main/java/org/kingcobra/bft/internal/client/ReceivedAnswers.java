@@ -13,14 +13,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.client.ReplyCollector.Position;
 import org.kingcobra.bft.internal.client.ReplyCollector.ReplicaAnswer;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Limits;
 
 /** Each replica's answers to one request, in order of arrival. Signatures are checked on demand. */
 public final class ReceivedAnswers {
@@ -30,8 +31,18 @@ public final class ReceivedAnswers {
      */
     public static final int ANSWERS_PER_REPLICA_MAX = 8;
 
+    /**
+     * No correct replica sends a larger answer. It is also the memory for one replica's answers, beside the one that was
+     * believed.
+     */
+    static final int ANSWER_BYTES_MAX = Limits.ENVELOPE_RESULT_BYTES_MAX
+            + Limits.RESULT_BYTES_MAX
+            + 2 * Limits.OPERATION_OVERHEAD_BYTES * Limits.ENVELOPE_OPERATIONS_MAX;
+
     private final Function<SignedReply, Decoded<Verified>> verify;
     private final Map<Integer, List<ReplicaAnswer>> byReplica = new TreeMap<>();
+    private final Map<Integer, SignedReply> believed = new TreeMap<>();
+    private final List<ReplicaAnswer> unsigned = new ArrayList<>();
     private boolean hasDropped;
 
     ReceivedAnswers(Function<SignedReply, Decoded<Verified>> verify) {
@@ -40,18 +51,49 @@ public final class ReceivedAnswers {
 
     /**
      * Adds and returns the answer, unless it is a duplicate. The same leaf under another signature is no duplicate: one
-     * of the two may be damaged, or be signed badly to hide the other. A replica that sends too many answers loses its
-     * oldest.
+     * of the two may be damaged, or be signed badly to hide the other. A replica that sends too many answers or bytes
+     * loses its oldest, but not one that was believed.
      */
     Optional<ReplicaAnswer> add(int replica, SignedReply reply) {
         List<ReplicaAnswer> own = byReplica.computeIfAbsent(replica, unused -> new ArrayList<>());
         Optional<ReplicaAnswer> answer = read(replica, reply)
                 .filter(added -> !holds(own, claimed -> claimed.reply().equals(added.reply())));
-        if (answer.isPresent() && own.size() == ANSWERS_PER_REPLICA_MAX) {
-            own.remove(0);
+        if (answer.isPresent()) {
+            makeRoom(own, believed.get(replica), reply.getSerializedSize());
+            own.add(answer.get());
         }
-        answer.ifPresent(own::add);
         return answer;
+    }
+
+    private static void makeRoom(List<ReplicaAnswer> own, @Nullable SignedReply kept, long addedBytes) {
+        long bytes = addedBytes;
+        int count = 1;
+        for (int i = own.size() - 1; i >= 0; i--) {
+            SignedReply older = own.get(i).reply();
+            if (!older.equals(kept)) {
+                bytes += older.getSerializedSize();
+                count++;
+                if (bytes > ANSWER_BYTES_MAX || count > ANSWERS_PER_REPLICA_MAX) {
+                    own.remove(i);
+                }
+            }
+        }
+    }
+
+    /** Keeps each replica's first matching answer for good. Otherwise its further answers could displace the evidence. */
+    void believe(Predicate<ReplicaAnswer> which) {
+        byReplica.forEach((replica, own) -> {
+            for (ReplicaAnswer answer : own) {
+                if (which.test(answer)) {
+                    believed.putIfAbsent(replica, answer.reply());
+                }
+            }
+        });
+    }
+
+    /** Drops the answers that name an earlier batch. */
+    void forgetBefore(long sequence) {
+        byReplica.values().forEach(own -> own.removeIf(answer -> answer.sequence() < sequence));
     }
 
     private static Optional<ReplicaAnswer> read(int replica, SignedReply reply) {
@@ -68,6 +110,7 @@ public final class ReceivedAnswers {
 
     void forget(Predicate<Integer> replicaIds) {
         byReplica.keySet().removeIf(replicaIds);
+        believed.keySet().removeIf(replicaIds);
     }
 
     Stream<ReplicaAnswer> stream() {
@@ -107,17 +150,15 @@ public final class ReceivedAnswers {
         return false;
     }
 
-    /** Whether all answers that name a batch name the same one, and agree on it. */
+    /** Whether all answers name the same batch, and agree on it. */
     boolean areAtOnePosition() {
         Position common = null;
         for (List<ReplicaAnswer> own : byReplica.values()) {
             for (ReplicaAnswer answer : own) {
-                if (answer.sequence() != SignedReplies.NO_BATCH) {
-                    if (common != null && !common.equals(answer.position())) {
-                        return false;
-                    }
-                    common = answer.position();
+                if (common != null && !common.equals(answer.position())) {
+                    return false;
                 }
+                common = answer.position();
             }
         }
         return true;
@@ -142,6 +183,13 @@ public final class ReceivedAnswers {
         return hasDropped;
     }
 
+    /** The answers that were dropped for their signatures since the last call. */
+    List<ReplicaAnswer> takeUnsigned() {
+        List<ReplicaAnswer> taken = unsigned.isEmpty() ? List.of() : List.copyOf(unsigned);
+        unsigned.clear();
+        return taken;
+    }
+
     /** The replicas that have sent anything, also those whose answers were dropped. */
     Set<Integer> heard() {
         return Collections.unmodifiableSet(byReplica.keySet());
@@ -155,7 +203,7 @@ public final class ReceivedAnswers {
             own.replaceAll(answer -> answer.verified() || !which.test(answer) || !isSigned(answer)
                     ? answer
                     : new ReplicaAnswer(answer.replica(), answer.reply(), answer.position(), true));
-            hasDropped |= own.removeIf(answer -> which.test(answer) && !answer.verified());
+            hasDropped |= own.removeIf(answer -> which.test(answer) && !answer.verified() && unsigned.add(answer));
         }
     }
 

@@ -17,7 +17,6 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
@@ -42,6 +41,7 @@ public final class ReplyCollector {
     private Optional<EnvelopeAnswer> parsed = Optional.empty();
     private boolean isAudited;
     private boolean isDisputed;
+    private long firstBatch;
 
     private ReplyCollector(
             Supplier<Configuration> newest,
@@ -123,7 +123,7 @@ public final class ReplyCollector {
     }
 
     /** The size of all answers that are kept, false ones included. */
-    long bytes() {
+    public long bytes() {
         return answers.bytes();
     }
 
@@ -159,8 +159,29 @@ public final class ReplyCollector {
                 && isSupported(added.get(), size.oneCorrect())
                 && parse(reply.getLeaf()).filter(EnvelopeAnswer::settlesNothing).isEmpty();
         isDisputed |= answers.hasDropped();
-        accepted = isAccepted ? added : accepted;
+        if (isAccepted) {
+            accepted = added;
+            answers.believe(agreesWith(added.get()));
+        }
         return isAccepted;
+    }
+
+    /** From now on, an answer that names an earlier batch does not count. An accepted answer stays. */
+    void ignoreBefore(long sequence) {
+        if (sequence > firstBatch && accepted.isEmpty()) {
+            answers.forgetBefore(sequence);
+        }
+        firstBatch = Math.max(firstBatch, sequence);
+    }
+
+    /** The earliest batch that an answer may name. */
+    long firstBatch() {
+        return firstBatch;
+    }
+
+    /** The answers that were found to lack their sender's signature since the last call. */
+    public List<ReplicaAnswer> takeUnsigned() {
+        return answers.takeUnsigned();
     }
 
     /** On a newer configuration: drop the answers of keys that no longer vote, and use its f. */
@@ -177,6 +198,11 @@ public final class ReplyCollector {
     /** Whether this many replicas, f+1 or more, have signed the accepted answer. */
     public boolean isSupportedBy(int replicas) {
         return accepted.isPresent() && isSupported(accepted.get(), replicas);
+    }
+
+    /** The answers that equal the accepted one. */
+    List<ReplicaAnswer> believed() {
+        return answers.stream().filter(agreesWith(accepted.orElseThrow())).toList();
     }
 
     /** Whether every replica has answered. */
@@ -205,22 +231,46 @@ public final class ReplyCollector {
         return accepted().map(contradictions::find).orElse(List.of());
     }
 
-    /** Signed answers that name a batch and contradict the accepted one, but that no f+1 signed answers have refuted. */
-    List<ReplicaAnswer> unrefuted() {
-        if (!isDisputed || accepted.isEmpty()) {
+    /** All disputes so far. Without an accepted answer, the first one takes its place. */
+    public List<Dispute> disputes() {
+        Optional<ReplicaAnswer> reference =
+                isDisputed ? accepted.or(() -> answers.stream().findFirst()) : Optional.empty();
+        if (reference.isEmpty()) {
             return List.of();
         }
-        Predicate<ReplicaAnswer> isFalse = answer -> answer.sequence() != SignedReplies.NO_BATCH
-                && !contradictions.reported.containsEntry(Kind.CONTRADICTS_ITS_BATCH, answer.replica())
-                && Contradictions.contradicts(
-                        answer.leaf(), accepted.orElseThrow().leaf());
-        answers.verify(isFalse);
-        return answers.stream().filter(isFalse).toList();
+        answers.verify(any -> true);
+        List<ReplicaAnswer> agreeing =
+                answers.stream().filter(agreesWith(reference.get())).toList();
+        return answers.stream()
+                .map(answer -> dispute(answer, reference.get().leaf(), agreeing))
+                .filter(dispute -> !dispute.believed().isEmpty())
+                .toList();
+    }
+
+    private Dispute dispute(ReplicaAnswer answer, ByteString leaf, List<ReplicaAnswer> agreeing) {
+        if (Contradictions.contradicts(answer.leaf(), leaf)) {
+            return new Dispute(answer, agreeing, true, hasHeardAll());
+        }
+        List<ReplicaAnswer> elsewhere = agreeing.stream()
+                .filter(other -> other.sequence() == answer.sequence()
+                        ? !other.position().equals(answer.position())
+                        : sequenceMatters)
+                .toList();
+        boolean knowsMore = elsewhere.isEmpty()
+                && !answer.leaf().equals(leaf)
+                && EnvelopeAnswer.view(answer.leaf())
+                        .orElseThrow()
+                        .knowsMoreThan(EnvelopeAnswer.view(leaf).orElseThrow());
+        return new Dispute(answer, knowsMore ? agreeing : elsewhere, !knowsMore, hasHeardAll());
+    }
+
+    private Predicate<ReplicaAnswer> agreesWith(ReplicaAnswer answer) {
+        return other ->
+                other.leaf().equals(answer.leaf()) && (!sequenceMatters || other.sequence() == answer.sequence());
     }
 
     private boolean isSupported(ReplicaAnswer answer, int replicas) {
-        Predicate<ReplicaAnswer> agrees = other ->
-                other.leaf().equals(answer.leaf()) && (!sequenceMatters || other.sequence() == answer.sequence());
+        Predicate<ReplicaAnswer> agrees = agreesWith(answer);
         if (answers.countSenders(agrees) < replicas) {
             return false;
         }
@@ -230,6 +280,15 @@ public final class ReplyCollector {
 
     /** A replica's claim about the outcome of a batch. All correct replicas make the same claim at one sequence. */
     public record Position(long sequence, ByteString chainHead, ByteString root, ByteString history) {}
+
+    /**
+     * Signed answers that differ. Only the group can say which side is right, because the larger one may be faulty.
+     *
+     * @param believed the answers on which the client has relied, or would have. Each differs from the dissent
+     * @param isCertain whether one side must be false. A true answer may also have lost its result in a later batch
+     */
+    public record Dispute(
+            ReplicaAnswer dissent, List<ReplicaAnswer> believed, boolean isCertain, boolean hasHeardAll) {}
 
     /** One answer of one replica. */
     public record ReplicaAnswer(int replica, SignedReply reply, Position position, boolean verified) {
@@ -243,8 +302,8 @@ public final class ReplyCollector {
     }
 
     /**
-     * Finds the answers to one request that no correct replica gives. A claim about a batch is true if f+1 replicas
-     * sign it, because one of them is correct.
+     * Finds the answers to one request that no correct replica gives. If f+1 replicas sign a claim about a batch, those
+     * that differ are suspected. It takes a quorum to prove them faulty, because f+1 faulty replicas may collude.
      *
      * <p>A correct replica may leave a batch out, if it has fetched a state or its answer was lost. Its answer in
      * another batch may differ in whether a result fitted, has expired or was forgotten. The result itself never
@@ -285,32 +344,29 @@ public final class ReplyCollector {
             if (answers.areAtOnePosition()) {
                 return found; // No signature needs a check if all replicas agree.
             }
-            List<Position> truths = answers.stream()
-                    .map(ReplicaAnswer::sequence)
-                    .filter(sequence -> sequence != SignedReplies.NO_BATCH)
-                    .distinct()
-                    .toList()
-                    .stream()
+            List<Position> truths = answers.stream().map(ReplicaAnswer::sequence).distinct().toList().stream()
                     .flatMap(sequence -> attested(sequence).stream())
                     .toList();
-            truths.forEach(truth -> found.addAll(refuted(Kind.CONTRADICTS_ITS_BATCH, truth, accepted)));
+            for (Position truth : truths) {
+                boolean isProved = senders(truth).size() >= size.quorum();
+                found.addAll(refuted(isProved ? Kind.CONTRADICTS_ITS_BATCH : Kind.DISPUTED, truth, accepted));
+            }
             truths.forEach(truth -> found.addAll(refuted(Kind.LEFT_OUT_A_BATCH, truth, accepted)));
             return found;
         }
 
-        /** The position that f+1 replicas have signed for a batch; empty while that is undecided. */
-        private Optional<Position> attested(long sequence) {
+        /** The positions that f+1 replicas have signed for a batch. There are several only if more are faulty. */
+        private List<Position> attested(long sequence) {
             if (answers.countSenders(answer -> answer.sequence() == sequence) < size.oneCorrect()) {
-                return Optional.empty();
+                return List.of();
             }
             answers.verify(answer -> answer.sequence() == sequence);
-            List<Position> supported = answers.stream()
+            return answers.stream()
                     .map(ReplicaAnswer::position)
                     .filter(position -> position.sequence() == sequence)
                     .distinct()
                     .filter(position -> senders(position).size() >= size.oneCorrect())
                     .toList();
-            return supported.size() == 1 ? Optional.of(supported.get(0)) : Optional.empty();
         }
 
         private List<Found> refuted(Kind kind, Position truth, ByteString accepted) {
@@ -327,11 +383,10 @@ public final class ReplyCollector {
         }
 
         private boolean isRefuted(Kind kind, ReplicaAnswer answer, Position truth, ByteString accepted) {
-            if (answer.sequence() == SignedReplies.NO_BATCH
-                    || !answer.position().history().equals(truth.history())) {
-                return false; // A recalled answer depends on when it is asked for, and two histories may differ.
+            if (!answer.position().history().equals(truth.history())) {
+                return false; // Two histories may differ.
             }
-            return kind == Kind.CONTRADICTS_ITS_BATCH
+            return kind != Kind.LEFT_OUT_A_BATCH
                     ? answer.sequence() == truth.sequence()
                             && !answer.position().equals(truth)
                     : leavesOut(answer, truth) && contradicts(answer.leaf(), accepted);

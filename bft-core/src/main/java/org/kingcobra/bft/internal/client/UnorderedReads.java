@@ -4,6 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -37,6 +40,7 @@ final class UnorderedReads<C> {
 
     private Configuration configuration;
     private final long tryMicros;
+    private final boolean needsSignatures;
     private final OperationQueue<C> ordered;
     private final Consumer<ClientEffect<C>> effects;
     private final TreeMap<Long, Open> open = new TreeMap<>();
@@ -44,15 +48,20 @@ final class UnorderedReads<C> {
     private long membership;
 
     UnorderedReads(
-            Configuration configuration, long tryMicros, OperationQueue<C> ordered, Consumer<ClientEffect<C>> effects) {
+            Configuration configuration,
+            ClientCore.Settings settings,
+            OperationQueue<C> ordered,
+            Consumer<ClientEffect<C>> effects) {
         this.configuration = configuration;
-        this.tryMicros = tryMicros;
+        this.tryMicros = settings.readMicros();
+        this.needsSignatures = settings.verifiesAll();
         this.ordered = ordered;
         this.effects = effects;
     }
 
     void add(Asked<C> asked, long nowMicros) {
         if (tryMicros == 0
+                || (needsSignatures && !isDescribe(asked))
                 || open.size() >= Limits.UNORDERED_READS_MAX
                 || asked.operation().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX) {
             order(asked);
@@ -63,6 +72,13 @@ final class UnorderedReads<C> {
         Open read = new Open(lastNumber, asked);
         open.put(read.number, read);
         tryAgain(read, nowMicros);
+    }
+
+    /** The schema is no state: replicas refuse an ordered read of it, and their releases may describe it differently. */
+    private static boolean isDescribe(Asked<?> read) {
+        return read.operation().service() == NamedRequest.TAG
+                && NamedRequest.decode(read.operation().payload(), Describe.class)
+                        .isPresent();
     }
 
     void receive(int replica, long number, ReadResponse answer, long nowMicros) {
@@ -119,6 +135,12 @@ final class UnorderedReads<C> {
 
     private void finish(Open read) {
         open.remove(read.number);
+        for (int replica : read.answers.outvoted()) {
+            if (!isDescribe(read.asked)) {
+                effects.accept(new ClientEffect.Blame<>(
+                        new ReplicaFault(ReplicaFault.Kind.FALSE_READ, replica, ByteString.EMPTY)));
+            }
+        }
         read.answers
                 .result()
                 .flatMap(ReadResults::decode)

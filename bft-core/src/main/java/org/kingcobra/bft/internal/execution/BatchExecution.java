@@ -21,7 +21,9 @@ import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
+import org.kingcobra.bft.internal.wire.RecallProto;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.WorkMeter;
@@ -59,13 +61,31 @@ final class BatchExecution {
         ClientTable windows = env.state().clients;
         if (windows.hasExpiredWithoutWindow(envelope)) {
             // A replayed envelope must not evict a running instance from the client table.
-            answer(envelope, windows.answerToSpent(envelope), ByteString.EMPTY);
+            answer(
+                    envelope,
+                    recalled(
+                            envelope.sender(),
+                            envelope.firstOperation(),
+                            envelope.operations().size()),
+                    ByteString.EMPTY);
         } else {
             ClientWindow window = windows.open(envelope.sender());
             window.raiseFloor(envelope.floor());
             execute(envelope, window);
             windows.close(window);
         }
+    }
+
+    private ByteString recalled(ClientInstance sender, long first, int count) {
+        return WindowCodec.answer(sender, first, env.state().clients.recall(sender, first, count));
+    }
+
+    /** On RECALL: answer the earlier envelope again. Like an event, this leaf follows those of the batch's envelopes. */
+    private void answerAgain(ClientInstance sender, RecallProto recall) {
+        ByteString leaf = recalled(sender, recall.getFirstOperation(), recall.getOperations());
+        shares.of(sender.client()).answered(recall.getOperations(), leaf.size());
+        answerBytes += leaf.size();
+        events.add(new Execution.Answer(Optional.of(sender), Optional.empty(), leaf));
     }
 
     private void answer(Envelope envelope, ByteString leaf, ByteString request) {
@@ -76,9 +96,13 @@ final class BatchExecution {
     private void execute(Envelope envelope, ClientWindow window) {
         WorkShares.Share share = shares.of(envelope.client());
         boolean isReplica = env.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
-        IntFunction<Reply> ofClient = env.permits(envelope.client())
-                ? index -> reported(envelope, index, run(envelope, index, share))
-                : index -> Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
+        boolean isPermitted = env.permits(envelope.client());
+        // A client without a permit may still learn what it was answered.
+        IntFunction<Reply> ofClient = index -> isPermitted
+                        || CoreCommands.recallOf(envelope.operations().get(index))
+                                .isPresent()
+                ? reported(envelope, index, run(envelope, index, share))
+                : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
         EnvelopeExecution execution = new EnvelopeExecution(
                 envelope,
                 window,
@@ -167,6 +191,7 @@ final class BatchExecution {
             for (int i = 0; i < transition.publications().size(); i++) {
                 publish(transition.publications().get(i));
             }
+            CoreCommands.recallOf(operation).ifPresent(recall -> answerAgain(envelope.sender(), recall));
         } else {
             env.journal().undoTo(mark);
         }

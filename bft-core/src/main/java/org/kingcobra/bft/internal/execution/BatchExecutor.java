@@ -463,9 +463,9 @@ public final class BatchExecutor {
         return configuration().replicaIdOf(client) >= 0;
     }
 
-    /** The leaf that answers a {@link #isSpent spent} envelope, from memory; changes nothing. */
-    public ByteString answerToSpent(Envelope envelope) {
-        return env.state.clients.answerToSpent(envelope);
+    /** Whether every operation of the envelope has expired, so that the group remembers none of its results. */
+    boolean hasExpired(Envelope envelope) {
+        return env.state.clients.hasExpired(envelope);
     }
 
     /** The root of each space, by name. Changed pages are digested first. */

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.StateSpace;
 
@@ -13,7 +14,7 @@ import org.kingcobra.bft.state.StateSpace;
  */
 final class BatchFingerprints {
     static final String COLLECTION = "batch-fingerprints";
-    static final int BATCHES_KEPT = 1 << 14;
+    static final int BATCHES_KEPT = Limits.JUDGED_BATCHES;
 
     /** Element 0 is the sequence of the first batch that was added. The ring follows it. */
     private final LongColumn ring;

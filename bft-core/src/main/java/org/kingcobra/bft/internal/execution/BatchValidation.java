@@ -20,6 +20,7 @@ import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 
@@ -156,18 +157,19 @@ public final class BatchValidation implements Validation {
                 .isPresent();
     }
 
-    /**
-     * The remembered answer for a client that repeats a spent envelope. An envelope that was just admitted is not
-     * hashed again.
-     */
-    public Optional<ByteString> answerToSpent(ByteString envelope, Admission admission) {
+    /** An envelope that will not be ordered again. If it has expired, the group remembers none of its results. */
+    public record SpentEnvelope(ClientInstance sender, long firstOperation, boolean hasExpired) {}
+
+    /** Finds that a client has repeated a spent envelope. An envelope that was just admitted is not hashed again. */
+    public Optional<SpentEnvelope> asSpent(ByteString envelope, Admission admission) {
         if (admission.outcome() == Admission.Outcome.TAKEN || admission.equals(Admission.ANSWERED)) {
             return Optional.empty();
         }
         return envelopes
                 .read(envelope, Digest.of(envelope))
                 .filter(executor.get()::isSpent)
-                .map(executor.get()::answerToSpent);
+                .map(spent -> new SpentEnvelope(
+                        spent.sender(), spent.firstOperation(), executor.get().hasExpired(spent)));
     }
 
     /**

@@ -9,11 +9,13 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -358,13 +360,32 @@ final class ClientTable implements ReplicatedCollection {
         return then;
     }
 
-    /** The remembered results of a spent envelope. */
-    ByteString answerToSpent(Envelope envelope) {
-        List<Reply> replies = new EnvelopeExecution(envelope, window(envelope.sender()), index -> {
-                    throw new IllegalArgumentException("expected a spent envelope");
-                })
-                .replies(answeredBytes -> answeredBytes < Limits.ENVELOPE_RESULT_BYTES_MAX);
-        return WindowCodec.answer(envelope, replies);
+    /** Whether every operation of the envelope has expired. */
+    boolean hasExpired(Envelope envelope) {
+        return envelope.end() <= floor(envelope.sender());
+    }
+
+    /**
+     * The remembered results of consecutive operations; changes nothing. From the first one that was not executed or
+     * does not fit into an answer, all are AHEAD.
+     */
+    List<Reply> recall(ClientInstance owner, long first, int count) {
+        ClientWindow window = window(owner);
+        List<Reply> replies = new ArrayList<>(count);
+        long answerBytes = 0;
+        for (long number = first; number < first + count && answerBytes < Limits.ENVELOPE_RESULT_BYTES_MAX; number++) {
+            Optional<ExecutedRun> run = window.find(number);
+            if (number >= window.floor() && run.isEmpty()) {
+                break;
+            }
+            Reply reply = number < window.floor()
+                    ? Reply.refused(CoreStatus.EXPIRED)
+                    : run.orElseThrow().reply(number);
+            answerBytes += reply.result().size();
+            replies.add(reply);
+        }
+        replies.addAll(Collections.nCopies(count - replies.size(), EnvelopeExecution.PUT_OFF));
+        return replies;
     }
 
     /** The lowest operation number of an instance above all that were executed or have expired. */

@@ -124,17 +124,22 @@ final class Convictions {
         }
         Attestation batch = signed.get();
         ByteString named = batch.getHistory().isEmpty() ? chain.groupId().bytes() : batch.getHistory();
-        Kind offence = Kind.CONTRADICTS_ITS_BATCH;
+        Kind offence;
         if (SignedReplies.signerOfNonsense(reply, chain.groupId(), chain.newest(), signatures)
                 .isPresent()) {
             offence = Kind.SIGNED_NONSENSE;
         } else if (!named.equals(history.bytes())) {
             return Decoded.invalid("expected a reply of this history");
+        } else if (batch.getSequence() > executed) {
+            // That batch's chain head covers this accusation, so no replica can have computed it before signing.
+            offence = Kind.CONTRADICTS_ITS_BATCH;
         } else if (!batches.holds(batch.getSequence(), executed)) {
             return Decoded.invalid(
                     "expected a reply of one of the last " + BatchFingerprints.BATCHES_KEPT + " batches");
         } else if (!batches.contradicts(batch.getSequence(), batch.getChainHead(), batch.getRoot())) {
             return Decoded.invalid("the replica has signed the true results of batch " + batch.getSequence());
+        } else {
+            offence = Kind.CONTRADICTS_ITS_BATCH;
         }
         ClientId key = chain.newest().key(batch.getReplica()).orElseThrow();
         return Decoded.valid(new Charge(batch.getReplica(), key, offence, batch.getSequence(), bytes));

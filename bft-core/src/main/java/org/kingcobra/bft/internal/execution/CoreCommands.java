@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,12 +25,14 @@ import org.kingcobra.bft.internal.wire.ClockReading;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.OrderedRead;
+import org.kingcobra.bft.internal.wire.RecallProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.Rejoin;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
@@ -48,6 +51,11 @@ public final class CoreCommands {
 
     /** The cost of parsing a field, which takes two bytes at least. */
     private static final int FIELD_STEPS = 8;
+
+    private static final int RECALL_BYTES_MAX = 32;
+
+    /** The tags and lengths around the evidence of an accusation, rounded up. */
+    private static final int ACCUSATION_OVERHEAD_BYTES = 16;
 
     private final SignatureCheck signatures;
     private final CoreState state;
@@ -97,6 +105,23 @@ public final class CoreCommands {
                 .toByteString();
     }
 
+    /** The command by which a client has an executed envelope answered again, in a batch of its own (rule 16). */
+    public static ByteString recall(long firstOperation, int operations) {
+        return HostCommand.newBuilder()
+                .setRecall(RecallProto.newBuilder()
+                        .setFirstOperation(firstOperation)
+                        .setOperations(operations))
+                .build()
+                .toByteString();
+    }
+
+    /** The envelope that an operation recalls; empty for every other operation. */
+    static Optional<RecallProto> recallOf(RequestedOperation operation) {
+        return operation.service() == TAG && operation.payload().size() <= RECALL_BYTES_MAX
+                ? parse(operation.payload()).filter(HostCommand::hasRecall).map(HostCommand::getRecall)
+                : Optional.empty();
+    }
+
     /** The command by which a voter endorses the proposed configuration (rule 17). A consent has the bare statement. */
     public static ByteString endorse(ByteString signature) {
         return HostCommand.newBuilder().setEndorse(signature).build().toByteString();
@@ -117,11 +142,17 @@ public final class CoreCommands {
 
     /** The command that accuses a replica of a reply. Above {@code bytesMax}, only the reply's signed root is sent. */
     public static ByteString accuseOfReply(SignedReply reply, int bytesMax) {
-        ByteString whole = accuse(AccusationProto.newBuilder().setReply(reply.toByteString()));
-        return whole.size() <= bytesMax
-                ? whole
-                : accuse(AccusationProto.newBuilder()
-                        .setReply(SignedReplies.withoutLeaf(reply).toByteString()));
+        SignedReply known = reply.toBuilder()
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                .build();
+        boolean fits = known.getSerializedSize() <= bytesMax - ACCUSATION_OVERHEAD_BYTES;
+        return accuse(AccusationProto.newBuilder()
+                .setReply((fits ? known : SignedReplies.withoutLeaf(reply)).toByteString()));
+    }
+
+    /** Whether the operation is an ACCUSE. */
+    public static boolean isAccusation(RequestedOperation operation) {
+        return kindOf(operation) == HostCommand.CommandCase.ACCUSE;
     }
 
     private static ByteString accuse(AccusationProto.Builder accusation) {
@@ -140,15 +171,19 @@ public final class CoreCommands {
 
     /**
      * Whether a replica's operation costs it no work. An accusation does, because the executor verifies its signatures.
+     * So does a recall.
      */
     static boolean isUnmetered(RequestedOperation operation) {
-        return isReplicaCommand(operation) && kindOf(operation) != HostCommand.CommandCase.ACCUSE;
+        return isReplicaCommand(operation)
+                && kindOf(operation) != HostCommand.CommandCase.ACCUSE
+                && kindOf(operation) != HostCommand.CommandCase.RECALL;
     }
 
     /** Whether the operation is one of those by which a replica keeps the group running. A replica signs no others. */
     static boolean isReplicaCommand(RequestedOperation operation) {
         return switch (kindOf(operation)) {
-            case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED, ACCUSE, CONFIRM_CONVICTED, TAKE_OVER -> true;
+            case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED, ACCUSE, CONFIRM_CONVICTED, TAKE_OVER, RECALL ->
+                true;
             default -> false;
         };
     }
@@ -194,12 +229,27 @@ public final class CoreCommands {
                             ? state.sanctions.confirm(command.client(), decoded.getConfirmConvicted())
                             : Reply.refused(CoreStatus.ACCUSATION_REFUSED, "expected the voter's latest operation");
                 case TAKE_OVER -> state.sanctions.takeOver(command, decoded.getTakeOver());
+                case RECALL -> checkRecall(command, decoded.getRecall());
                 case FAULT_RECORD, EVIDENCE_OF -> query(command.payload());
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
         } catch (InvalidProtocolBufferException e) {
             return Reply.malformed("expected a HostCommand");
         }
+    }
+
+    /** On success, {@link BatchExecution} adds the recalled answer to the batch, and charges it like a repeat. */
+    private static Reply checkRecall(Ordered command, RecallProto recall) {
+        long first = recall.getFirstOperation();
+        int count = recall.getOperations();
+        if (command.payload().size() > RECALL_BYTES_MAX
+                || first < 1
+                || count < 1
+                || count > Limits.ENVELOPE_OPERATIONS_MAX
+                || first > command.operation().number() - count) {
+            return Reply.malformed("expected the numbers of one envelope, below that of the recall");
+        }
+        return Reply.DONE;
     }
 
     /** Answers a question about the record of faults. Any client may ask, so it pays a step for each byte. */

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Digest;
  * The outcome of one batch.
  *
  * @param chainHead the digest over all batches so far and their replies
- * @param leaves one for each executed envelope, then one for each event
+ * @param leaves one for each executed envelope, then one for each event and each recalled envelope
  * @param work the work for each executed envelope
  * @param failures the exceptions of services in this batch and in the reads before it, for the log
  */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Attestation;
@@ -21,9 +22,6 @@ import org.kingcobra.bft.model.Identity;
  * is that of a {@link CoseReceipt}, so any reply converts to a receipt without its signer's help.
  */
 public final class SignedReplies {
-    /** The sequence of an answer from memory, which belongs to no batch. */
-    public static final long NO_BATCH = 0;
-
     private SignedReplies() {}
 
     /**
@@ -42,7 +40,7 @@ public final class SignedReplies {
     /** The same statement for any history of the group. */
     public static ByteString attestation(Genesis genesis, Digest history, int replica, Execution execution) {
         return Attestation.newBuilder()
-                .setHistory(history.equals(genesis.groupId()) ? ByteString.EMPTY : history.bytes())
+                .setHistory(encode(genesis.groupId(), history))
                 .setGroup(genesis.groupId().bytes())
                 .setReplica(replica)
                 .setSequence(execution.sequence())
@@ -74,19 +72,6 @@ public final class SignedReplies {
         return reply.build();
     }
 
-    /**
-     * The remembered answer to a spent envelope, which no further batch will hold. It serves a client that has missed
-     * the first answers. It is no evidence, because the memory of a replica changes over time.
-     */
-    public static SignedReply recalled(Genesis genesis, int replica, Identity identity, ByteString leaf) {
-        Attestation.Builder memory = Attestation.newBuilder()
-                .setGroup(genesis.groupId().bytes())
-                .setReplica(replica)
-                .setSequence(NO_BATCH)
-                .setChainHead(Digest.ZERO.bytes());
-        return alone(identity, memory, leaf);
-    }
-
     /** Signs a leaf as the only one of a batch. This sets the root and the number of leaves in {@code batch}. */
     public static SignedReply alone(Identity identity, Attestation.Builder batch, ByteString leaf) {
         ByteString entry = new BatchEntry(batch.getGroup(), batch.getSequence(), ByteString.EMPTY, leaf).encode();
@@ -103,22 +88,11 @@ public final class SignedReplies {
 
     /** Checks an answer of a batch against the group's keys. Any bytes yield a verified reply or a reason. */
     public static Decoded<Verified> verify(SignedReply reply, Genesis genesis, SignatureCheck scheme) {
-        return verifyAnswer(reply, genesis, scheme)
-                .match(
-                        verified -> verified.sequence() == NO_BATCH
-                                ? Decoded.invalid("expected an answer of a batch, got one from memory")
-                                : Decoded.valid(verified),
-                        Decoded::invalid);
+        return verify(reply, genesis.groupId(), Configuration.first(genesis.replicas()), scheme);
     }
 
-    /** As {@link #verify}, but accepts {@link #recalled} answers as well. */
-    public static Decoded<Verified> verifyAnswer(SignedReply reply, Genesis genesis, SignatureCheck scheme) {
-        return verifyAnswer(reply, genesis.groupId(), Configuration.first(genesis.replicas()), scheme);
-    }
-
-    /** Checks an answer, also a recalled one, against the keys of one configuration. */
-    public static Decoded<Verified> verifyAnswer(
-            SignedReply reply, Digest group, Configuration keys, SignatureCheck scheme) {
+    /** Checks an answer against the keys of one configuration. */
+    public static Decoded<Verified> verify(SignedReply reply, Digest group, Configuration keys, SignatureCheck scheme) {
         Attestation attestation;
         try {
             attestation = attestationOf(reply);
@@ -185,18 +159,25 @@ public final class SignedReplies {
     }
 
     /**
-     * Whether an answer names a possible batch, or is from memory. That holds for every answer of a correct replica.
+     * The batch that an answer names, unless that is impossible or of another history. The signature is not checked.
      */
-    public static boolean isOfAPossibleBatch(SignedReply reply) {
+    public static OptionalLong batchIn(Digest group, Digest history, SignedReply reply) {
         try {
-            return isPossible(attestationOf(reply));
+            Attestation batch = attestationOf(reply);
+            return isPossible(batch) && batch.getHistory().equals(encode(group, history))
+                    ? OptionalLong.of(batch.getSequence())
+                    : OptionalLong.empty();
         } catch (InvalidProtocolBufferException e) {
-            return false;
+            return OptionalLong.empty();
         }
     }
 
+    private static ByteString encode(Digest group, Digest history) {
+        return history.equals(group) ? ByteString.EMPTY : history.bytes();
+    }
+
     private static boolean isPossible(Attestation attestation) {
-        return attestation.getSequence() >= NO_BATCH
+        return attestation.getSequence() >= 1
                 && attestation.getChainHead().size() == Digest.BYTES
                 && attestation.getRoot().size() == Digest.BYTES
                 && (attestation.getHistory().isEmpty()

@@ -73,10 +73,14 @@ final class WindowCodec {
 
     /** The leaf that answers an envelope. */
     static ByteString answer(Envelope envelope, List<Reply> replies) {
+        return answer(envelope.sender(), envelope.firstOperation(), replies);
+    }
+
+    static ByteString answer(ClientInstance sender, long firstOperation, List<Reply> replies) {
         EnvelopeReply.Builder answer = EnvelopeReply.newBuilder()
-                .setClient(envelope.client().key())
-                .setInstance(envelope.sender().id())
-                .setFirstOperation(envelope.firstOperation());
+                .setClient(sender.client().key())
+                .setInstance(sender.id())
+                .setFirstOperation(firstOperation);
         replies.forEach(reply -> answer.addResults(encode(reply)));
         return Leaf.newBuilder().setReply(answer).build().toByteString();
     }

@@ -184,6 +184,11 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     @Override
+    public Optional<Digest> history() {
+        return history;
+    }
+
+    @Override
     public long freshOperation() {
         return Math.max(super.freshOperation(), firstFree);
     }

@@ -62,6 +62,8 @@ final class ClientSessions {
                 out.accept(FrameKind.READ_REPLY, LinkCodec.encode(read));
             } else if (notice instanceof Notice.Busy busy) {
                 out.accept(FrameKind.BUSY, LinkCodec.encode(busy));
+            } else if (notice instanceof Notice.Spent spent) {
+                out.accept(FrameKind.SPENT, LinkCodec.encode(spent));
             } else if (notice instanceof Notice.Leader leader) {
                 out.accept(FrameKind.LEADER, LinkCodec.encode(leader.hint()));
             }

@@ -10,6 +10,7 @@ import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
@@ -27,6 +28,7 @@ import org.kingcobra.bft.internal.wire.LinkRead;
 import org.kingcobra.bft.internal.wire.LinkReadReply;
 import org.kingcobra.bft.internal.wire.LinkReport;
 import org.kingcobra.bft.internal.wire.LinkService;
+import org.kingcobra.bft.internal.wire.LinkSpent;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
@@ -68,6 +70,14 @@ public final class LinkCodec {
         return LinkBusy.newBuilder()
                 .setFirstOperation(busy.firstOperation())
                 .setReason(busy.reason())
+                .build()
+                .toByteString();
+    }
+
+    static ByteString encode(Notice.Spent spent) {
+        return LinkSpent.newBuilder()
+                .setFirstOperation(spent.envelope().firstOperation())
+                .setHasExpired(spent.envelope().hasExpired())
                 .build()
                 .toByteString();
     }
@@ -138,6 +148,11 @@ public final class LinkCodec {
     public static Notice busy(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
         LinkBusy busy = Wire.parse(LinkBusy.getDefaultInstance(), payload);
         return new Notice.Busy(client, busy.getFirstOperation(), Connection.printable(busy.getReason()));
+    }
+
+    public static Notice spent(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
+        LinkSpent spent = Wire.parse(LinkSpent.getDefaultInstance(), payload);
+        return new Notice.Spent(new SpentEnvelope(client, spent.getFirstOperation(), spent.getHasExpired()));
     }
 
     public static Notice leader(ByteString payload) throws InvalidProtocolBufferException {

@@ -166,6 +166,7 @@ abstract class RemoteGroup extends ClientRuntime {
             switch (kind) {
                 case REPLY -> receiver.receive(replicaId, Wire.parse(SignedReply.getDefaultInstance(), payload));
                 case BUSY -> receiver.notice(replicaId, LinkCodec.busy(receiver.instance(), payload));
+                case SPENT -> receiver.notice(replicaId, LinkCodec.spent(receiver.instance(), payload));
                 case LEADER -> receiver.notice(replicaId, LinkCodec.leader(payload));
                 case READ_REPLY -> receiver.notice(replicaId, LinkCodec.readReply(payload));
                 case EVENT -> {

@@ -181,6 +181,11 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
+    public Optional<Digest> history() {
+        return owner.history();
+    }
+
+    @Override
     public long freshOperation() {
         return Math.max(super.freshOperation(), replica.ownOperation());
     }

@@ -91,7 +91,7 @@ public final class ReplyRouter {
             return false;
         }
         Digest digest = Digest.of(envelope);
-        KeptAnswer kept = answers.remove(digest); // Only once: later copies meet the quota for remembered answers.
+        KeptAnswer kept = answers.remove(digest); // Only once: a further answer needs a recall, which is metered.
         if (kept != null) {
             out.answer(kept.answer(), kept.reply());
             return true;

@@ -15,8 +15,10 @@ import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.verify.OfflineVerifier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,9 +83,11 @@ final class FaultLog {
         return List.copyOf(faults.values());
     }
 
-    /** Blames a replica for an answer that it should not have sent, if it has signed it. */
+    /** Blames a replica for an answer that it should not have sent. Without its signature, that is a suspicion. */
     void judge(int replica, SignedReply reply) {
-        if (count(replica, Kind.SIGNED_NONSENSE) + count(replica, Kind.ANSWERED_SOMETHING_ELSE)
+        if (count(replica, Kind.SIGNED_NONSENSE)
+                        + count(replica, Kind.ANSWERED_SOMETHING_ELSE)
+                        + count(replica, Kind.UNSIGNED_ANSWER)
                 >= FAULTS_OF_A_KIND_MAX) {
             return; // Its further replies cost no signature check.
         }
@@ -99,12 +103,24 @@ final class FaultLog {
         if (isSigned) {
             Kind kind = isNonsense ? Kind.SIGNED_NONSENSE : Kind.ANSWERED_SOMETHING_ELSE;
             add(new ReplicaFault(kind, replica, reply.toByteString()));
+        } else if (!isOfEarlierKey(replica, reply)) {
+            add(new ReplicaFault(Kind.UNSIGNED_ANSWER, replica, ByteString.EMPTY));
         }
     }
 
-    /** Checks an answer against the replicas' keys. Nobody can be blamed for one that fails: anybody could have made it. */
+    /** The last answers of a replaced key may arrive under a replica id that another key holds by now. */
+    private boolean isOfEarlierKey(int replica, SignedReply reply) {
+        ConfigurationChain chain = group.configurations();
+        return chain.newest().number() > 0
+                && new OfflineVerifier(chain, this::isSigned)
+                        .reply(reply.toByteString())
+                        .filter(signed -> signed.replica() == replica)
+                        .isPresent();
+    }
+
+    /** Checks an answer against the replicas' keys. One that fails proves nothing: anybody could have made it. */
     Decoded<Verified> verify(SignedReply reply) {
-        Decoded<Verified> checked = SignedReplies.verifyAnswer(
+        Decoded<Verified> checked = SignedReplies.verify(
                 reply, group.genesis().groupId(), group.configurations().newest(), this::isSigned);
         if (checked instanceof Decoded.Invalid<Verified> invalid && unsigned.incrementAndGet() == 1) {
             LOG.warn(

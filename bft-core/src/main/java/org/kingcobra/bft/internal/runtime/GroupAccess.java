@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -9,6 +10,7 @@ import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
 /** The services that a client needs from its group. */
@@ -18,6 +20,11 @@ public interface GroupAccess {
     /** The verified configurations. Clients ask at each reply, so a shell keeps the chain in a field. */
     default ConfigurationChain configurations() {
         return ConfigurationChain.of(genesis());
+    }
+
+    /** The history whose answers count; empty until the client has learned it. */
+    default Optional<Digest> history() {
+        return Optional.of(genesis().groupId());
     }
 
     /** Hands an envelope to every replica; does not wait. */

@@ -43,6 +43,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.runtime.Completions.Awaited;
@@ -158,6 +159,11 @@ public final class GroupClient implements Client, ReplySink {
         }
 
         @Override
+        public Optional<Digest> history() {
+            return group.history();
+        }
+
+        @Override
         public Configuration configuration() {
             return group.configurations().newest();
         }
@@ -202,6 +208,14 @@ public final class GroupClient implements Client, ReplySink {
         act(() -> {
             if (isConnected) {
                 core.accuse(fault, nowMicros());
+            }
+        });
+    }
+
+    private void accuse(ReplyCollector.Dispute dispute) {
+        act(() -> {
+            if (isConnected) {
+                core.accuse(dispute, nowMicros());
             }
         });
     }
@@ -590,7 +604,7 @@ public final class GroupClient implements Client, ReplySink {
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
         Subscription made = actAndGet(() -> {
             checkOpen();
-            TopicSubscription subscription = new TopicSubscription(topic, listener, group, faults);
+            TopicSubscription subscription = new TopicSubscription(topic, listener, group, faults, this::accuse);
             subscriptions.add(subscription);
             return () -> {
                 subscription.close();

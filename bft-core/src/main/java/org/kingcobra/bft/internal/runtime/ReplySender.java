@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
@@ -113,12 +113,9 @@ public final class ReplySender implements ReplyRouter.Out {
         links.notice(replica, notice, received -> sink.notice(replica, received));
     }
 
-    /** Answers a client again that has missed the answer of the batch. */
-    void sendAgain(ByteString leaf) {
-        Optional<ReplySink> sink = EnvelopeAnswer.parse(leaf)
-                .map(answer -> new ClientInstance(new ClientId(answer.client()), answer.instance()))
-                .map(clients::get);
-        sink.ifPresent(client -> send(client, SignedReplies.recalled(genesis, replica, identity, leaf)));
+    /** Tells a client that the envelope which it has repeated is spent. */
+    void spent(SpentEnvelope envelope) {
+        Optional.ofNullable(clients.get(envelope.sender())).ifPresent(sink -> notice(sink, new Notice.Spent(envelope)));
     }
 
     private void send(ReplySink sink, SignedReply reply) {

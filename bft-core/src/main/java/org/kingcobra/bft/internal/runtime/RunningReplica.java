@@ -382,7 +382,6 @@ public final class RunningReplica implements ReplicaHandle {
 
         private final ReplicaDisk disk;
         private final Inbox inbox;
-        private final RecallQuota recalls = new RecallQuota();
         private final Thread thread;
         private final CheckedEnvelopes envelopes;
         private final BatchValidation validation;
@@ -662,7 +661,7 @@ public final class RunningReplica implements ReplicaHandle {
             }
         }
 
-        /** A client that repeats an executed envelope has missed the answer, and gets it again from memory. */
+        /** A client that repeats an executed envelope has missed the answer. It learns that it must recall it. */
         private void submit(ByteString envelope, Inbox.Sender sender) {
             if (sender.isBanned() || replies.router.onRequest(envelope)) {
                 return;
@@ -673,8 +672,9 @@ public final class RunningReplica implements ReplicaHandle {
                 sender.sentForgery();
                 return;
             }
-            recalls.within(envelope, nowMicros(), () -> validation.answerToSpent(envelope, admission))
-                    .ifPresentOrElse(replies::sendAgain, () -> replies.admitted(envelope, admission));
+            validation
+                    .asSpent(envelope, admission)
+                    .ifPresentOrElse(replies::spent, () -> replies.admitted(envelope, admission));
         }
 
         void end() {

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.kingcobra.bft.Client.Subscription;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.ReplyCollector;
+import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -25,15 +26,20 @@ final class TopicSubscription implements Subscription {
 
     private static final long COPY_OVERHEAD_BYTES = 1_536;
 
+    /** Late copies are compared for this many of the newest events, because they may convict those that were believed. */
+    private static final int LATE_EVENTS_MAX = 64;
+
     private final String topic;
     private final Consumer<TopicEvent> listener;
     private final GroupAccess group;
     private final FaultLog faults;
+    private final Consumer<ReplyCollector.Dispute> accuser;
     private final Executor mailbox;
     private final Executor listening;
     private final AtomicLong untoldBytes = new AtomicLong();
     private final ReplySink sink = new Sink();
     private final TreeMap<Long, ReplyCollector> waiting = new TreeMap<>();
+    private final TreeMap<Long, ReplyCollector> handedOn = new TreeMap<>();
     private final Map<Integer, Copies> copies = new TreeMap<>();
 
     /** Whether it is known which event comes next; until then it is no earlier one than this. */
@@ -70,7 +76,13 @@ final class TopicSubscription implements Subscription {
         }
     }
 
-    TopicSubscription(String topic, Consumer<TopicEvent> listener, GroupAccess group, FaultLog faults) {
+    TopicSubscription(
+            String topic,
+            Consumer<TopicEvent> listener,
+            GroupAccess group,
+            FaultLog faults,
+            Consumer<ReplyCollector.Dispute> accuser) {
+        this.accuser = accuser;
         this.topic = topic;
         this.listener = listener;
         this.group = group;
@@ -100,12 +112,13 @@ final class TopicSubscription implements Subscription {
     private void process(int replica, SignedReply reply) {
         Optional<PublishedEvent> told =
                 parse(reply.getLeaf()).filter(event -> event.getTopic().equals(topic) && event.getNumber() >= 1);
-        if (told.isEmpty()) {
+        if (told.isEmpty() || !isOfOwnHistory(reply)) {
             faults.judge(replica, reply);
             return;
         }
         long number = told.get().getNumber();
         if (closed || number < nextNumber) {
+            compareLate(replica, reply, number);
             return;
         }
         if (makeRoom(replica, number, reply.getSerializedSize())) {
@@ -114,11 +127,46 @@ final class TopicSubscription implements Subscription {
         started &= !isStuck();
     }
 
+    /** A client that has not connected yet knows no history. */
+    private boolean isOfOwnHistory(SignedReply reply) {
+        return group.history()
+                .map(own -> SignedReplies.batchIn(group.genesis().groupId(), own, reply)
+                        .isPresent())
+                .orElse(true);
+    }
+
+    private void compareLate(int replica, SignedReply reply, long number) {
+        ReplyCollector collector = handedOn.remove(number);
+        if (collector != null) {
+            collector.add(replica, reply);
+            blame(number, collector);
+        }
+    }
+
+    /** Reports what the copies of an accepted event show, and keeps them while more may come and there is room. */
+    private void blame(long number, ReplyCollector collector) {
+        collector.disputes().forEach(accuser);
+        collector.contradictions().forEach(found -> faults.add(found.fault()));
+        suspectUnsigned(collector);
+        if (!collector.hasHeardAll()) {
+            handedOn.put(number, collector);
+        }
+        long bytes = handedOn.values().stream().mapToLong(ReplyCollector::bytes).sum();
+        while (handedOn.size() > LATE_EVENTS_MAX || bytes > group.eventBytesMax() / collector.replicas()) {
+            bytes -= handedOn.pollFirstEntry().getValue().bytes();
+        }
+    }
+
+    private void suspectUnsigned(ReplyCollector collector) {
+        collector.takeUnsigned().forEach(copy -> faults.judge(copy.replica(), copy.reply()));
+    }
+
     private void collect(int replica, SignedReply reply, long number) {
         ReplyCollector collector = waiting.computeIfAbsent(
                 number,
                 unused -> ReplyCollector.ofEvents(() -> group.configurations().newest(), faults::verify));
         collector.add(replica, reply);
+        suspectUnsigned(collector);
         boolean isStart = started
                 ? number > nextNumber && isFirst(collector)
                 : collector.isSupportedBy(group.configurations().newest().size().responsive());
@@ -191,7 +239,7 @@ final class TopicSubscription implements Subscription {
             waiting.pollFirstEntry();
             nextNumber++;
             copies.values().forEach(told -> told.removeBelow(nextNumber));
-            first.getValue().contradictions().forEach(found -> faults.add(found.fault()));
+            blame(first.getKey(), first.getValue());
             tell(first.getValue());
         }
     }

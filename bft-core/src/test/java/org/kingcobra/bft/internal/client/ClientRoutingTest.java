@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,6 +22,7 @@ import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -212,7 +214,7 @@ class ClientRoutingTest {
     }
 
     @Test
-    void theOptionVerifiesEveryAnswer() {
+    void theOptionAsksAllReplicasAndVerifiesEveryAnswer() {
         core = newCore(true);
         warmUp();
         Sent sent = send();
@@ -220,7 +222,9 @@ class ClientRoutingTest {
         answer(sent, sent.named.get(0), "true");
         answerUnsigned(sent, sent.named.get(1));
 
-        assertEquals(allBut(sent.named.subList(0, 1)), asked());
+        take();
+        assertEquals(OptionalInt.empty(), sent.leader);
+        assertEquals(ALL, sent.named);
         assertFalse(isAnswered());
     }
 
@@ -397,6 +401,11 @@ class ClientRoutingTest {
         @Override
         public Genesis genesis() {
             return Replies.GENESIS;
+        }
+
+        @Override
+        public Optional<Digest> history() {
+            return Optional.of(Replies.GENESIS.groupId());
         }
 
         @Override

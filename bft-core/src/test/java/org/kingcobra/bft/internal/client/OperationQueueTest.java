@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
-import org.kingcobra.bft.model.Limits;
 
 class OperationQueueTest {
     private static final ClientCore.Settings WIDE =
@@ -61,7 +60,7 @@ class OperationQueueTest {
     @Test
     void nothingLeavesBeyondTheWindow() {
         add(3, 1);
-        OperationQueue<String> late = new OperationQueue<>(WIDE, Limits.WINDOW_OPERATIONS);
+        OperationQueue<String> late = new OperationQueue<>(WIDE, OperationQueue.OPERATIONS_AHEAD_MAX);
         late.add(operation(1));
         late.add(operation(1));
         assertEquals(1, late.take(1).size());

@@ -127,19 +127,38 @@ class ReplyCollectorTest {
     }
 
     @Test
-    void aReplicaThatFPlusOneContradictAtTheSameSequenceIsNamedOnceWithWhatItSigned() {
+    void aReplicaThatFPlusOneContradictAtTheSameSequenceIsSuspectedUntilAQuorumProvesIt() {
         SignedReply evidence = signed(3, 1, FALSE_RESULT);
         replies.add(3, evidence);
         List<SignedReply> others = List.of(signed(0, 1, TRUTH), signed(1, 1, TRUTH));
         replies.add(0, others.get(0));
         replies.add(1, others.get(1));
         Contradictions.Found found = replies.contradictions().get(0);
-        assertEquals(ReplicaFault.Kind.CONTRADICTS_ITS_BATCH, found.kind());
+        assertEquals(ReplicaFault.Kind.DISPUTED, found.kind());
         assertEquals(3, found.refuted().replica());
         assertEquals(evidence, found.refuted().reply());
         assertEquals(others, found.others());
-        replies.add(2, signed(2, 1, TRUTH));
         assertEquals(List.of(), replies.contradictions());
+        replies.add(2, signed(2, 1, TRUTH));
+        assertEquals(
+                ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
+                replies.contradictions().get(0).kind());
+        assertEquals(List.of(), replies.contradictions());
+    }
+
+    @Test
+    void aReplicaKeepsTheMemoryOfOneLargeAnswerBesideTheBelievedOne() {
+        SignedReply believed = signed(3, 1, FALSE_RESULT);
+        replies.add(3, believed);
+        replies.add(2, signed(2, 1, FALSE_RESULT));
+        for (int i = 0; i < 2 * ReceivedAnswers.ANSWERS_PER_REPLICA_MAX; i++) {
+            replies.add(3, forged(3, 2 + i, ByteString.copyFrom(new byte[i < 12 ? i : 3 << 20])));
+        }
+        assertTrue(replies.bytes() < ReceivedAnswers.ANSWER_BYTES_MAX, "keeps " + replies.bytes());
+
+        replies.add(0, signed(0, 1, TRUTH));
+        assertTrue(replies.disputes().get(0).believed().stream()
+                .anyMatch(answer -> answer.reply().equals(believed)));
     }
 
     @Test

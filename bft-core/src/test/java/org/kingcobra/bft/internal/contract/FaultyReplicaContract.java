@@ -13,6 +13,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
@@ -41,7 +42,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
             assertEquals("0", reply.text());
             Awaitility.await()
                     .atMost(ContractGroup.TIMEOUT)
-                    .until(() -> !client.faults().isEmpty());
+                    .until(() -> client.faults().stream().anyMatch(ReplicaFault::isProof));
             ReplicaFault fault = client.faults().get(0);
             assertEquals(faulty, fault.replica());
             assertEquals(Optional.of(reply), fault.accepted());
@@ -104,7 +105,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
     }
 
     @Test
-    void aReplicaThatAlsoFalsifiesTheBatchIsStillNamed() {
+    void aReplicaThatAlsoFalsifiesTheBatchIsStillConvicted() {
         int faulty = replicas() - 1;
         try (ContractGroup contract = start(engine(), FalseAnswers.inRepliesOfAnotherBatch(faulty));
                 Client client = contract.client()) {
@@ -120,6 +121,9 @@ abstract class FaultyReplicaContract extends ContractSupport {
             ReplicaFault fault = client.faults().get(0);
             assertEquals(faulty, fault.replica());
             assertEquals(ReplicaFault.Kind.LEFT_OUT_A_BATCH, fault.kind());
+            Awaitility.await()
+                    .atMost(ContractGroup.TIMEOUT)
+                    .until(() -> FaultRecord.read(client).convictedVoters().equals(List.of(faulty)));
         }
     }
 }

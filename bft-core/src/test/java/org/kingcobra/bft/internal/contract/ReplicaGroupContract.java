@@ -30,9 +30,11 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants;
@@ -85,20 +87,28 @@ public abstract class ReplicaGroupContract extends CallersContract {
     /** Nothing else is ordered between the command and its replay. An idle group must answer as a busy one does. */
     @Test
     @Tag("full")
-    void aReplayedCommandGetsTheCachedReplyAndActsOnceOnAGroupAtRest() {
+    void aReplayedCommandActsOnceAndItsReplyIsRecalledOnAGroupAtRest() {
         Identity attacker = Identities.generate();
         try (ContractGroup contract = start()) {
             List<Heard> heard = contract.listen(attacker);
             ByteString envelope = contract.envelope(attacker, 1, Chronicle.line("once"));
             retryUntilHeard(contract, envelope, heard, 0);
             contract.settled();
-            retryUntilHeard(contract, envelope, heard, heard.size());
-            assertEquals(
-                    1,
-                    heard.stream()
-                            .map(answer -> answer.reply().getLeaf())
-                            .distinct()
-                            .count());
+            ByteString leaf = heard.get(0).reply().getLeaf();
+            contract.submitToAll(envelope);
+            ByteString recall = new EnvelopeSigner(contract.group.genesis().groupId(), attacker)
+                    .sign(2, 1, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.recall(1, 1))));
+            List<Heard> again = contract.listen(attacker);
+            retryUntilHeard(contract, recall, again, 0);
+            contract.settled();
+            Awaitility.await()
+                    .atMost(ContractGroup.TIMEOUT)
+                    .until(() -> again.stream()
+                                    .filter(answer -> answer.reply().getLeaf().equals(leaf))
+                                    .map(Heard::replica)
+                                    .distinct()
+                                    .count()
+                            == contract.n());
             assertOneHistory(contract, 1);
         }
     }

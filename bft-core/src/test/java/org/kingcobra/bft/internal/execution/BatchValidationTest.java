@@ -203,15 +203,16 @@ class BatchValidationTest {
     }
 
     @Test
-    void aSpentEnvelopeIsNotAdmittedAndIsAnsweredFromMemory() {
+    void aSpentEnvelopeIsNotAdmittedAndItsClientIsTold() {
         ByteString envelope = envelope(ALICE, 1, 1);
         assertTrue(isAdmitted(envelope));
         assertFalse(validation.isSpent(envelope, Digest.of(envelope)));
         execute(envelope);
         assertFalse(isAdmitted(envelope));
         assertTrue(validation.isSpent(envelope, Digest.of(envelope)));
-        assertTrue(validation.answerToSpent(envelope, Admission.busy("")).isPresent());
-        assertFalse(validation.answerToSpent(envelope, Admission.ANSWERED).isPresent());
+        assertFalse(
+                validation.asSpent(envelope, Admission.busy("")).orElseThrow().hasExpired());
+        assertFalse(validation.asSpent(envelope, Admission.ANSWERED).isPresent());
         assertFalse(isAdmitted(forged()));
     }
 

@@ -30,6 +30,8 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.Member;
@@ -211,11 +213,17 @@ class ConfigurationsTest {
         assertEquals(Optional.empty(), offline.convicted(equivocation(KEYS.get(0), now)));
         assertEquals(Optional.empty(), new OfflineVerifier(GENESIS).convicted(equivocation(KEYS.get(0), now)));
         for (Identity key : List.of(KEYS.get(0), NEW)) {
-            assertEquals(
-                    Optional.of(key.id()),
-                    offline.signer(
-                            SignedReplies.recalled(GENESIS, 0, key, REJOIN).toByteString()));
+            assertEquals(Optional.of(key.id()), offline.signer(reply(0, key).toByteString()));
         }
+    }
+
+    private static SignedReply reply(int replicaId, Identity key) {
+        Attestation.Builder batch = Attestation.newBuilder()
+                .setGroup(GENESIS.groupId().bytes())
+                .setReplica(replicaId)
+                .setSequence(1)
+                .setChainHead(Digest.ZERO.bytes());
+        return SignedReplies.alone(key, batch, REJOIN);
     }
 
     private static ByteString equivocation(Identity key, long membership) {
@@ -228,13 +236,12 @@ class ConfigurationsTest {
     void aClientDropsTheAnswerOfAReplacedKeyAndIgnoresLearners() {
         ReplyCollector replies = ReplyCollector.ofReplies(
                 () -> group.executor.configuration(),
-                reply -> SignedReplies.verifyAnswer(
+                reply -> SignedReplies.verify(
                         reply, GENESIS.groupId(), group.executor.configuration(), Ed25519.fastest()),
                 replicaId -> false);
-        IntPredicate answers = replicaId ->
-                replies.add(replicaId, SignedReplies.recalled(GENESIS, replicaId, KEYS.get(replicaId), REJOIN));
+        IntPredicate answers = replicaId -> replies.add(replicaId, reply(replicaId, KEYS.get(replicaId)));
         assertFalse(answers.test(0));
-        assertFalse(replies.add(1, SignedReplies.recalled(GENESIS, 1, NEW, REJOIN)), "this has the first one verified");
+        assertFalse(replies.add(1, reply(1, NEW)), "this has the first one verified");
         group.change(AuthorityCommands.add(5, KEYS.get(5).id(), ""));
         group.change(AuthorityCommands.replace(0, NEW.id(), ""));
         assertFalse(answers.test(5));

@@ -9,6 +9,7 @@ import static org.kingcobra.bft.internal.execution.GovernedExecutor.WINDOW;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -167,8 +168,7 @@ class ConvictionsTest {
         assertRefused("true results", accuse(honest));
         assertRefused("true results", accuse(honest.toBuilder().setLeaf(LEAF).build()));
         assertRefused("this history", accuse(falseReply(1, 1, OTHER.bytes())));
-        assertRefused("one of the last", accuse(SignedReplies.recalled(GENESIS, 1, KEYS.get(1), LEAF)));
-        assertRefused("one of the last", accuse(falseReply(1, group.executor.sequence() + 1)));
+        assertRefused("this history", accuse(falseReply(1, Long.MAX_VALUE, OTHER.bytes())));
         assertRefused(
                 "has signed",
                 accuse(falseReply(1, 1).toBuilder()
@@ -177,6 +177,29 @@ class ConvictionsTest {
         assertRefused("no correct replica", group.order(ALICE, doubleVote(1, GENESIS.groupId(), Digest.ZERO)));
         assertRefused("this history", group.order(ALICE, doubleVote(1, OTHER, OTHER)));
         assertEquals(List.of(), group.executor.faultRecord().convictions());
+    }
+
+    @Test
+    void aSignatureOnABatchThatIsNotExecutedYetConvicts() {
+        assertRefused("true results", accuse(trueReplyToNextBatch(0))); // The newest batch is not in the future.
+        accuse(falseReply(1, group.executor.sequence() + 1)).orThrow(); // This batch holds the accusation.
+        accuse(falseReply(2, Long.MAX_VALUE)).orThrow();
+        accuse(falseReply(3, 0)).orThrow();
+
+        assertEquals(
+                List.of(Kind.CONTRADICTS_ITS_BATCH, Kind.CONTRADICTS_ITS_BATCH, Kind.SIGNED_NONSENSE),
+                group.executor.faultRecord().convictions().stream()
+                        .map(Conviction::offence)
+                        .toList());
+    }
+
+    @Test
+    void anUnknownFieldDoesNotShieldAFalseReply() {
+        group.idle(1);
+        UnknownFieldSet padding = UnknownFieldSet.newBuilder()
+                .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+                .build();
+        accuse(falseReply(1, 1).toBuilder().setUnknownFields(padding).build()).orThrow();
     }
 
     @Test

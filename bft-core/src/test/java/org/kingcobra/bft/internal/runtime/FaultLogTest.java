@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
@@ -41,14 +42,16 @@ class FaultLogTest {
     }
 
     @Test
-    void noReplicaIsBlamedForAReplyThatItHasNotSigned() {
+    void aReplyThatAReplicaHasNotSignedIsOnlyASuspicion() {
         List<SignedReply> made = List.of(
                 Replies.forged(1, 7, NONSENSE),
                 HONEST.toBuilder().setLeaf(NONSENSE).build(),
                 HONEST.toBuilder().setAttestation(NONSENSE).build(),
                 Replies.signed(2, 7, NONSENSE)); // passed on by replica 1
         made.forEach(reply -> faults.judge(1, reply));
-        assertEquals(List.of(), faults.list());
+        assertEquals(
+                Collections.nCopies(made.size(), new ReplicaFault(Kind.UNSIGNED_ANSWER, 1, ByteString.EMPTY)),
+                faults.list());
         assertEquals(made.size() - 1, faults.unsigned());
     }
 }

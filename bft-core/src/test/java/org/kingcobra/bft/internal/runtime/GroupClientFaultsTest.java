@@ -67,11 +67,11 @@ class GroupClientFaultsTest {
         client.receive(2, Replies.signed(2, 1, Replies.reply(ALICE.id(), 1, "truth")));
         assertEquals("truth", reply.join().text());
         assertEquals(
-                Set.of(Kind.SIGNED_NONSENSE, Kind.ANSWERED_SOMETHING_ELSE, Kind.CONTRADICTS_ITS_BATCH),
+                Set.of(Kind.SIGNED_NONSENSE, Kind.ANSWERED_SOMETHING_ELSE, Kind.DISPUTED),
                 client.faults().stream().map(ReplicaFault::kind).collect(Collectors.toSet()));
         assertTrue(client.faults().size() <= FaultLog.FAULTS_OF_A_KIND_MAX + 1);
         assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == 0));
-        assertEquals(2, accusations(), "one for each kind of proof");
+        assertEquals(2, accusations(), "one for the nonsense, and one for the dispute");
     }
 
     @Test

@@ -34,13 +34,12 @@ class GroupClientNoticesTest {
     private static final ByteString QUERY = ByteString.copyFromUtf8("?");
 
     private final FakeGroup group = new FakeGroup();
-    private final GroupClient client = group.client(
-            ClientOptions.DEFAULT
-                    .withEnvelopes(4, 1)
-                    .withTimeouts(600_000, 600_000)
-                    .withEveryAnswerVerified(),
-            ALICE,
-            new MemoryBudget(1 << 20));
+    private GroupClient client = open(ClientOptions.DEFAULT);
+
+    private GroupClient open(ClientOptions options) {
+        return group.client(
+                options.withEnvelopes(4, 1).withTimeouts(600_000, 600_000), ALICE, new MemoryBudget(1 << 20));
+    }
 
     private List<CompletableFuture<Reply>> submit(int count) {
         return Stream.generate(() -> client.submit(1, QUERY)).limit(count).toList();
@@ -145,6 +144,7 @@ class GroupClientNoticesTest {
 
     @Test
     void aBatchSignatureIsCheckedOnceAndCoversNoOtherLeaf() {
+        client = open(ClientOptions.DEFAULT.withEveryAnswerVerified());
         List<CompletableFuture<Reply>> replies = submit(3);
         ByteString[] leaves = {Replies.reply(ALICE.id(), 1, "a"), Replies.reply(ALICE.id(), 2, "b")};
         for (int replica = 0; replica < 2; replica++) {

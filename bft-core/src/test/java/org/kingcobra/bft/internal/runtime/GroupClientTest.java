@@ -31,6 +31,9 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
 class GroupClientTest {
+    /** The part of a window that is left for recalls. */
+    private static final int RECALL_NUMBERS = 256;
+
     private static final Identity ALICE = Identities.wellKnown("alice");
     private static final ClientOptions OPTIONS = new ClientOptions(2, 4, 1_000, 0, 1_000, 10_000);
 
@@ -125,9 +128,9 @@ class GroupClientTest {
         GroupClient client = client(new ClientOptions(10, full, Limits.ENVELOPE_BYTES_MAX / 2, 1, 1_000, 10_000));
         submit(client, 2 * full + 1);
         group.timers.get(0).run();
-        assertEquals(List.of(full, full), sizes());
+        assertEquals(List.of(full, full - RECALL_NUMBERS), sizes());
         answer(client, 1, results(full));
-        assertEquals(List.of(full, full, 1), sizes());
+        assertEquals(List.of(full, full - RECALL_NUMBERS, RECALL_NUMBERS + 1), sizes());
     }
 
     @Test
@@ -138,7 +141,7 @@ class GroupClientTest {
         group.timers.get(0).run();
         client.onTimer(after(10_001));
         assertTrue(replies.get(0).isCompletedExceptionally());
-        assertEquals(List.of(full, full, 1), sizes());
+        assertEquals(List.of(full, full - RECALL_NUMBERS, RECALL_NUMBERS + 1), sizes());
         assertEquals(full + 1, group.envelopes().get(2).floor());
     }
 

@@ -16,7 +16,8 @@ class TopicSubscriptionTest {
     private final FakeGroup group = new FakeGroup();
     private final List<TopicEvent> heard = new ArrayList<>();
     private final FaultLog faults = new FaultLog(Replies.REPLICAS.get(0).id(), group, fault -> {});
-    private final TopicSubscription subscription = new TopicSubscription("news", this::hear, group, faults);
+    private final TopicSubscription subscription =
+            new TopicSubscription("news", this::hear, group, faults, dispute -> {});
 
     private void hear(TopicEvent event) {
         heard.add(event);
@@ -111,7 +112,8 @@ class TopicSubscriptionTest {
         FakeGroup busy = new FakeGroup();
         busy.listeners = untold::add;
         List<Long> seen = new ArrayList<>();
-        TopicSubscription slow = new TopicSubscription("news", event -> seen.add(event.number()), busy, faults);
+        TopicSubscription slow =
+                new TopicSubscription("news", event -> seen.add(event.number()), busy, faults, dispute -> {});
         ByteString large = ByteString.copyFrom(new byte[1 << 20]);
         int fit = (int) (busy.eventBytesMax >> 20) - 1;
         for (long number = 1; number <= fit + 3; number++) {

@@ -131,7 +131,7 @@ final class ProofReport {
             case VOTED_TWICE -> "signed votes for two different values of " + batch + " under one leader";
             case PROPOSED_A_FORGERY -> "proposed, as the leader of " + batch + ", a command that no client has signed";
             case HID_A_LOCK -> "accepted a value for " + batch + ", and denied that in a later leader change";
-            case LEFT_OUT_A_BATCH, ANSWERED_SOMETHING_ELSE ->
+            case LEFT_OUT_A_BATCH, ANSWERED_SOMETHING_ELSE, DISPUTED, UNSIGNED_ANSWER, FALSE_READ ->
                 throw new IllegalArgumentException("expected a kind of proof, got " + culprit.kind());
         };
     }

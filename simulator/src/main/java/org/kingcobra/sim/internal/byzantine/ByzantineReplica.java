@@ -139,12 +139,12 @@ public final class ByzantineReplica {
 
     /** Sends an honest reply, as the behaviours alter it. */
     public void answer(int client, SignedReply reply) {
-        List<ByteString> said = falsified(
-                reply.getLeaf(),
-                (misbehaviour, leaf) ->
-                        misbehaviour.insteadOfAnswer(client, leaf).stream().toList());
         SignedReply signed = falsified(reply, (misbehaviour, honest) -> List.of(misbehaviour.insteadOfSigned(honest)))
                 .get(0);
+        List<ByteString> said = falsified(
+                signed.getLeaf(),
+                (misbehaviour, leaf) ->
+                        misbehaviour.insteadOfAnswer(client, leaf).stream().toList());
         said.forEach(leaf -> environment.answer(client, leaf, Optional.of(signed)));
     }
 

@@ -9,13 +9,16 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.ReadResults;
+import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 
 /** A faulty replica falsifies replies or clock readings. */
@@ -83,6 +86,70 @@ final class ExecutionFaults {
         private ByteString newFalseResult(int client) {
             falseResults++;
             return ByteString.copyFromUtf8("false result " + falseResults + " to " + client);
+        }
+    }
+
+    /**
+     * Falsifies each reply, in a form that is meant to escape a conviction. All replicas with this behaviour give the same
+     * false result.
+     */
+    static final class EvasiveReplies implements Misbehaviour {
+        private enum Form {
+            TRUE_BATCH,
+            EARLIER_BATCH,
+            FIRST_BATCH,
+            NEXT_BATCH,
+            FUTURE_BATCH,
+            NO_BATCH,
+            OTHER_HISTORY,
+            UNSIGNED
+        }
+
+        private static final ByteString FALSE_RESULT = ByteString.copyFromUtf8("false result");
+
+        private final BehaviourContext context;
+
+        EvasiveReplies(BehaviourContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public SignedReply insteadOfSigned(SignedReply honest) {
+            try {
+                Leaf.Builder leaf = Leaf.parseFrom(honest.getLeaf()).toBuilder();
+                if (!leaf.hasReply()) {
+                    return honest;
+                }
+                leaf.getReplyBuilder().getResultsBuilderList().forEach(result -> result.setResult(FALSE_RESULT));
+                Form form = context.random.pick(List.of(Form.values()));
+                SignedReply signed = SignedReplies.alone(
+                        context.environment.identity(),
+                        batch(form, SignedReplies.attestationOf(honest).toBuilder()),
+                        leaf.build().toByteString());
+                return form == Form.UNSIGNED
+                        ? signed.toBuilder().setSignature(honest.getSignature()).build()
+                        : signed;
+            } catch (InvalidProtocolBufferException e) {
+                return honest; // Another behaviour has made it unreadable.
+            }
+        }
+
+        private static Attestation.Builder batch(Form form, Attestation.Builder batch) {
+            return switch (form) {
+                case TRUE_BATCH, UNSIGNED -> batch;
+                case EARLIER_BATCH -> batch.setSequence(batch.getSequence() - 1);
+                case FIRST_BATCH -> batch.setSequence(1);
+                case NEXT_BATCH -> batch.setSequence(batch.getSequence() + 1);
+                case FUTURE_BATCH -> batch.setSequence(Long.MAX_VALUE);
+                case NO_BATCH -> batch.setSequence(0);
+                case OTHER_HISTORY -> batch.setHistory(Digest.of(FALSE_RESULT).bytes());
+            };
+        }
+
+        /** The mark is true, so the result competes with those of the correct replicas. */
+        @Override
+        public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
+            return Optional.of(ReadResponse.of(honest.mark(), ReadResults.encode(Reply.done(FALSE_RESULT))));
         }
     }
 

@@ -9,6 +9,7 @@ import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.byzantine.ExecutionFaults.EvasiveReplies;
 import org.kingcobra.sim.internal.byzantine.ExecutionFaults.FalseReplies;
 import org.kingcobra.sim.internal.byzantine.ExecutionFaults.FalseTime;
 import org.kingcobra.sim.internal.byzantine.LeaderChangeFaults.FalseStopData;
@@ -56,6 +57,7 @@ interface Misbehaviour {
             case TWIN_PROPOSALS -> new TwinProposals(context);
             case INVALID_SIGNATURES -> new OddSignatures(context);
             case FALSE_REPLIES -> new FalseReplies(context);
+            case EVASIVE_REPLIES -> new EvasiveReplies(context);
             case WITHHOLDING -> new Withholding(context);
             case CENSOR -> Substitution.censoring(context);
             case MUTATOR -> new Mutator(context);

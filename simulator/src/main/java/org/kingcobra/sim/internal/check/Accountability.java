@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.client.ReceivedAnswers;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -87,13 +87,22 @@ final class Accountability {
         /** A nondeterministic service makes honest replicas contradict each other. I1 reports that. */
         private void onBlamed(Blamed event) {
             ReplicaFault fault = event.fault();
-            if (fault.isProof() && context.isAccountable(fault.replica()) && !findings.has("I1")) {
+            boolean isWithinBound = IntStream.range(0, context.replicas())
+                            .filter(any -> !context.isAccountable(any))
+                            .count()
+                    <= RunContext.faultyMax(context.chain().newest().voters());
+            boolean isOutvoted =
+                    fault.kind() == ReplicaFault.Kind.DISPUTED || fault.kind() == ReplicaFault.Kind.FALSE_READ;
+            if ((fault.isProof() || (isOutvoted && isWithinBound))
+                    && context.isAccountable(fault.replica())
+                    && !findings.has("I1")) {
                 findings.add(new Violation(
                         "I10",
                         event.atMicros(),
                         event.node(),
                         0,
-                        "a client holds proof against replica " + fault.replica() + ", which is honest"));
+                        (fault.isProof() ? "a client holds proof against replica " : "a client suspects replica ")
+                                + fault.replica() + ", which is honest"));
             }
         }
 
@@ -187,6 +196,9 @@ final class Accountability {
         private void onReplyReceived(ReplyReceived event) {
             try {
                 Attestation attestation = Attestation.parseFrom(event.reply().getAttestation());
+                if (!attestation.getHistory().isEmpty()) {
+                    return; // The client drops an answer of another history.
+                }
                 Question question = new Question(event.node(), event.first());
                 Answers answers = questions.computeIfAbsent(
                         question, any -> new Answers(context.view().configurationOf(event.node())));
@@ -208,7 +220,7 @@ final class Accountability {
 
         private void judge(long atMicros, Question question, Answers answers, long sequence) {
             Map<Outcome, List<Claim>> claims = answers.claims.getOrDefault(sequence, Map.of());
-            if (!answers.isAnswered || sequence == SignedReplies.NO_BATCH || claims.size() < 2) {
+            if (!answers.isAnswered || claims.size() < 2) {
                 return;
             }
             Configuration newest = context.chain().newest();
@@ -245,7 +257,7 @@ final class Accountability {
 
         private void onBlamed(Blamed event) {
             ReplicaFault fault = event.fault();
-            if (fault.isProof()) {
+            if (fault.isProof() || fault.kind() == ReplicaFault.Kind.DISPUTED) {
                 blamed.add(new Owed(new Question(event.node(), fault.operation().orElseThrow()), fault.replica()));
             }
         }

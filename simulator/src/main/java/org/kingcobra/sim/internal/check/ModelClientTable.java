@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.check;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,6 +113,20 @@ final class ModelClientTable {
                 .map(earlier -> earlier.operation().equals(envelope.operations().get(index))
                         ? earlier.reply()
                         : Reply.refused(CoreStatus.CONFLICT));
+    }
+
+    /** The results of earlier operations of the envelope's instance, up to the first that was not executed. */
+    List<Reply> recall(Envelope envelope, long first, int count) {
+        List<Reply> replies = new ArrayList<>();
+        boolean isCut = false;
+        for (long number = first; number < first + count; number++) {
+            Optional<Reply> known = number < of(envelope).floor
+                    ? Optional.of(Reply.refused(CoreStatus.EXPIRED))
+                    : taken(new OperationId(envelope.sender(), number)).map(Taken::reply);
+            isCut |= known.isEmpty();
+            replies.add(isCut ? Reply.refused(CoreStatus.AHEAD) : known.orElseThrow());
+        }
+        return replies;
     }
 
     /** Whether no operation of the client with a higher number was executed. */

@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.wire.RecallProto;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
@@ -126,6 +128,7 @@ final class Reexecution implements Check, Order {
     private final class OneBatch {
         private final Executed event;
         private final List<EnvelopeReply> replies = new ArrayList<>();
+        private final ArrayDeque<EnvelopeReply> recalled = new ArrayDeque<>();
         private int nextReply;
         private int command;
 
@@ -154,10 +157,29 @@ final class Reexecution implements Check, Order {
                     return;
                 }
             }
-            if (nextReply < replies.size()) {
-                EnvelopeReply extra = replies.get(nextReply);
-                violation("I2", event, executed(extra, 0) + ", which its client has not signed");
+            for (EnvelopeReply extra : replies.subList(Math.min(nextReply, replies.size()), replies.size())) {
+                if (stopped) {
+                    return;
+                } else if (recalled.isEmpty()) {
+                    violation("I2", event, executed(extra, 0) + ", which its client has not signed");
+                } else if (!extra.equals(recalled.remove())) {
+                    violation("I3", event, "the recall of " + operation(extra, 0) + " has other results than it had");
+                }
             }
+            if (!stopped && !recalled.isEmpty()) {
+                violation("I6", event, "the recall of " + operation(recalled.remove(), 0) + " is not answered");
+            }
+        }
+
+        /** A RECALL that has succeeded must repeat the earlier results after the replies of the batch's envelopes. */
+        private void expectRecalled(Envelope envelope, RecallProto recall) {
+            EnvelopeReply.Builder again = EnvelopeReply.newBuilder()
+                    .setClient(envelope.client().key())
+                    .setInstance(envelope.sender().id())
+                    .setFirstOperation(recall.getFirstOperation());
+            windows.recall(envelope, recall.getFirstOperation(), recall.getOperations())
+                    .forEach(reply -> again.addResults(result(reply)));
+            recalled.add(again.build());
         }
 
         /** Whether the numbers are possible at this sequence. An envelope with higher ones changes nothing. */
@@ -221,7 +243,7 @@ final class Reexecution implements Check, Order {
             RequestedOperation operation = envelope.operations().get(index);
             int number = command++;
             if (operation.service() == CoreCommands.TAG) {
-                readClock(envelope, index);
+                executeCoreCommand(envelope, index, actual);
                 return Optional.empty();
             }
             if (operation.service() != NamedRequest.TAG && !services.tags().contains(operation.service())) {
@@ -239,12 +261,15 @@ final class Reexecution implements Check, Order {
             return expected;
         }
 
-        private void readClock(Envelope envelope, int index) {
+        private void executeCoreCommand(Envelope envelope, int index, Reply actual) {
             boolean isOfReplica =
                     services.signedByReplicas().apply(envelope.bytes()).isPresent();
             try {
                 HostCommand host =
                         HostCommand.parseFrom(envelope.operations().get(index).payload());
+                if (host.hasRecall() && actual.effective()) {
+                    expectRecalled(envelope, host.getRecall());
+                }
                 boolean advances = isOfReplica
                         && host.hasClockReading()
                         && services.clock()

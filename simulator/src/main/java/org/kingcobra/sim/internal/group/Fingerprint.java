@@ -51,6 +51,8 @@ final class Fingerprint {
                     .mix(leader.hint().leader());
         } else if (message instanceof SimMessage.Refusal refusal) {
             mix(0).mix(refusal.bytes()).mix(refusal.busy().firstOperation());
+        } else if (message instanceof SimMessage.Spent spent) {
+            mix(-2).mix(spent.bytes()).mix(spent.notice().envelope().firstOperation());
         } else if (message instanceof SimMessage.Read read) {
             mix(3).mix(read.number()).mix(read.minimum()).mix(read.operation().service());
             mix(read.operation().payload());

@@ -188,7 +188,7 @@ final class GroupIdentities {
 
     /** Whether the replica has signed the answer. */
     boolean isSignedBy(int replica, SignedReply reply) {
-        return SignedReplies.verifyAnswer(reply, groupId(), membership.chain().newest(), keys)
+        return SignedReplies.verify(reply, groupId(), membership.chain().newest(), keys)
                 .toOptional()
                 .filter(signed -> signed.replica() == replica)
                 .isPresent();

@@ -165,6 +165,11 @@ final class SimClient {
         }
 
         @Override
+        public Optional<Digest> history() {
+            return Optional.of(chain.groupId());
+        }
+
+        @Override
         public Configuration configuration() {
             return chain.newest();
         }
@@ -210,7 +215,7 @@ final class SimClient {
     }
 
     private Decoded<Verified> verify(SignedReply reply) {
-        return SignedReplies.verifyAnswer(
+        return SignedReplies.verify(
                 reply, chain.groupId(), chain.newest(), group.identities().keys());
     }
 
@@ -444,6 +449,9 @@ final class SimClient {
             perform();
         } else if (isReplica && message instanceof SimMessage.Refusal refusal) {
             cores.forEach(core -> core.receive(from, refusal.busy(), group.nowMicros()));
+            perform();
+        } else if (isReplica && message instanceof SimMessage.Spent spent) {
+            cores.forEach(core -> core.receive(from, spent.notice(), group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Hint leader) {
             cores.forEach(core -> core.receive(from, new Notice.Leader(leader.hint()), group.nowMicros()));

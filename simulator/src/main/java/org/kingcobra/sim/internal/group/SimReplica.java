@@ -312,9 +312,9 @@ final class SimReplica {
             group.publish(new RequestArrived(group.nowMicros(), replicaId, request.bytes()));
             Admission admission = node().submit(request.bytes(), clock.nowMicros());
             validation
-                    .answerToSpent(request.bytes(), admission)
+                    .asSpent(request.bytes(), admission)
                     .ifPresentOrElse(
-                            leaf -> replies.recall(from, leaf), () -> replies.admitted(from, request, admission));
+                            spent -> replies.spent(from, spent), () -> replies.admitted(from, request, admission));
         } else if (message instanceof SimMessage.Read read && !group.isReplica(from)) {
             node().read(replies.answerable(from, read), clock.nowMicros());
         }

@@ -3,6 +3,7 @@ package org.kingcobra.sim.internal.group;
 import com.google.protobuf.ByteString;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
@@ -58,16 +59,11 @@ final class SimReplyRouter implements ReplyRouter.Out {
         group.nodeOf(client.client()).ifPresent(node -> group.send(replicaId, node, new SimMessage.Hint(hint)));
     }
 
-    /** Sends a remembered reply to a client that has repeated its request. */
-    void recall(int client, ByteString leaf) {
-        group.reply(
-                replicaId,
-                client,
-                SignedReplies.recalled(
-                        group.identities().genesis(),
-                        replicaId,
-                        group.identities().replica(replicaId),
-                        leaf));
+    /** Tells a client that the envelope which it has repeated is spent. */
+    void spent(int client, SpentEnvelope envelope) {
+        if (!group.isReplica(client)) {
+            group.send(replicaId, client, new SimMessage.Spent(new Notice.Spent(envelope)));
+        }
     }
 
     /** Answers BUSY to a client whose envelope the pool has refused or evicted. */

@@ -135,6 +135,19 @@ public sealed interface SimMessage {
         }
     }
 
+    /** To a client: the envelope that it has repeated is spent. The link drops a corrupted one. */
+    record Spent(Notice.Spent notice) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return notice.envelope().sender().client().key();
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.empty();
+        }
+    }
+
     /** To a client: the response to a fast read. */
     record ReadAnswer(long number, ReadResponse answer) implements SimMessage {
         @Override

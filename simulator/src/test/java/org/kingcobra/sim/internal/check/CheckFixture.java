@@ -82,7 +82,7 @@ final class CheckFixture {
                     new ExecutionLimits(1, 1, 8, 1 << 20),
                     new Replicas(),
                     bytes -> Optional.empty(),
-                    (replica, reply) -> SignedReplies.verifyAnswer(reply, genesis, keys)
+                    (replica, reply) -> SignedReplies.verify(reply, genesis, keys)
                             .toOptional()
                             .filter(signed -> signed.replica() == replica)
                             .isPresent(),

@@ -12,9 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
@@ -112,27 +111,44 @@ class SimClientTest {
         assertTrue(blamed.stream().allMatch(fault -> fault.replica() == 3));
     }
 
+    /** Two of four are too many, so clients may believe them. The group still convicts exactly these two. */
     @Test
-    void aClientThatMissedAllAnswersIsAnsweredFromMemory() {
+    void twoReplicasThatColludeInEveryFormOfAFalseAnswerAreConvictedAndBlameNoOther() {
+        List<Integer> faulty = List.of(2, 3);
+        ByzantineReplicas byzantine = new ByzantineReplicas(group);
+        for (int replicaId : faulty) {
+            group.setFaulty(replicaId);
+            byzantine.misbehave(replicaId, Behaviour.EVASIVE_REPLIES, 0, TimeSpan.EVER_MICROS);
+        }
+        assertTrue(group.run(HOUR_MICROS), group.toString());
+        group.settle(group.nowMicros() + MINUTE_MICROS);
+
+        checks.end();
+        assertTrue(
+                group.violations().stream()
+                        .noneMatch(found -> List.of("I10", "I24").contains(found.invariant())),
+                () -> group.violations().toString());
+        assertEquals(faulty, group.replica(0).host().orElseThrow().faultRecord().convictedVoters());
+        assertTrue(blamed.stream().allMatch(fault -> !fault.isProof() || faulty.contains(fault.replica())));
+    }
+
+    @Test
+    void aClientThatMissedAllAnswersRecallsThem() {
         boolean[] deaf = {true};
-        List<SignedReply> recalled = new ArrayList<>();
+        List<Execution.Answer> recalled = new ArrayList<>();
         int client = 4;
         group.network().setReachability((from, to) -> !(deaf[0] && to == client));
         group.after(300_000, () -> deaf[0] = false);
         group.observe(event -> {
-            if (event instanceof Sent sent
-                    && sent.message() instanceof SimMessage.Answer answer
-                    && SignedReplies.verify(
-                                    answer.reply(),
-                                    group.identities().genesis(),
-                                    group.identities().keys())
-                            .toOptional()
-                            .isEmpty()) {
-                recalled.add(answer.reply());
+            if (event instanceof SimEvent.Executed batch) {
+                batch.execution().leaves().stream()
+                        .skip(batch.envelopes().size())
+                        .filter(leaf -> leaf.client().isPresent())
+                        .forEach(recalled::add);
             }
         });
         runWell();
-        assertTrue(recalled.size() >= 2, "expected f+1 memories, got " + recalled.size());
+        assertTrue(recalled.size() >= 2, "expected f+1 recalled answers, got " + recalled.size());
         assertEquals(List.of(), blamed);
     }
 
