@@ -102,7 +102,7 @@ class ArchitectureTest {
             testing: bft crypto execution membership message schema service state verify wire
             replica: bft crypto execution log membership message order pool state transfer wire
             backup: bft crypto execution log membership message state transfer wire
-            verify: backup bft crypto execution log membership message schema wire
+            verify: backup bft crypto execution idempotency log membership message schema wire
             net: bft crypto wire
             runtime: backup bft client crypto execution log membership message net order pool replica state transfer verify wire
             embedded: bft client crypto execution membership net replica runtime state

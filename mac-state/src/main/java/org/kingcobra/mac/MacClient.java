@@ -349,10 +349,10 @@ public final class MacClient {
 
     static List<LedgerStatus> statuses(Reply reply, int count) {
         LedgerStatus whole = LedgerStatus.of(reply);
-        if (!whole.isDone() || reply.result().isEmpty()) {
-            return Collections.nCopies(count, whole);
-        }
-        return parse(reply).getStatusesList().stream().map(LedgerStatus::of).toList();
+        List<Integer> codes = whole.isDone() ? parse(reply).getStatusesList() : List.of();
+        return codes.isEmpty()
+                ? Collections.nCopies(count, whole)
+                : codes.stream().map(LedgerStatus::of).toList();
     }
 
     private static TransferReply parse(Reply reply) {

@@ -39,7 +39,7 @@ final class Transfers {
         receivers = new Receivers(state.participants, columns);
     }
 
-    /** Executes all transfers or none. The first failure in the order of the columns gives the status. */
+    /** Executes all transfers or none. The first failure in the order of the columns gives the status. A success answers with the value, for receipts. */
     Reply allOrNothing(Ordered command) {
         if (state.hops.remaining() < columns.count()) {
             return Reply.refused(LedgerStatus.LEDGER_FULL);
@@ -54,7 +54,7 @@ final class Transfers {
             }
         }
         end(signer);
-        return Reply.DONE;
+        return Reply.done(TransferReply.newBuilder().setValue(debit).build().toByteString());
     }
 
     private Reply refusal(int i, LedgerStatus status, long hopsBefore) {

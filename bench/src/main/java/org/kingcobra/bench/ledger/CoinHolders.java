@@ -75,7 +75,9 @@ public final class CoinHolders {
         var unused = clients.get(holder).submit(Ledger.TAG, command(transfers)).whenComplete((reply, failure) -> {
             if (failure != null) {
                 receipt.failed(failure.toString());
-            } else if (!reply.isDone() || !reply.result().isEmpty()) { // statuses come only with a refusal
+            } else if (!reply.isDone()
+                    || (transfers.length > 1
+                            && !reply.result().isEmpty())) { // A batch has statuses only with a refusal.
                 receipt.failed("the ledger refused transfers with status " + reply.status());
             } else {
                 done.accept(transfers);

@@ -7,10 +7,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.execution.BatchEntry;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -33,6 +36,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.verify.Proven.Culprit;
 import org.kingcobra.bft.verify.Proven.Signers;
 
@@ -117,14 +121,45 @@ final class ProofCheck {
         Reply reply = reply(envelope, entry.leaf());
         RequestedOperation asked = envelope.operations().get(0);
         Optional<RequestedOperation> query = query(asked);
-        return new Proven.Answered(
+        Proven.Answered claim = unwrapped(new Proven.Answered(
                 envelope.operationId(0),
                 query.orElse(asked),
                 query.isPresent(),
                 reply,
                 entry.sequence(),
+                entry.agreedTimeMicros(),
+                Optional.empty(),
                 batch.getHistory().isEmpty() ? chain.groupId() : new Digest(batch.getHistory()),
-                signers);
+                signers));
+        return signers.sufficeIn(chain.newest()) ? claim : new Proven.NeedsRetiredKeys(claim);
+    }
+
+    /** The command within a request id, with its outcome. The group gives an outcome only to the command that produced it. */
+    private static Proven.Answered unwrapped(Proven.Answered outer) {
+        Optional<ExecuteOnce> once = outer.isQuery() || outer.request().service() != NamedRequest.TAG
+                ? Optional.empty()
+                : NamedRequest.decode(outer.request().payload(), ExecuteOnce.class);
+        Optional<Outcome> outcome = outer.reply().isDone()
+                ? once.flatMap(unused ->
+                        RecordCodec.of(Outcome.class).tryDecode(outer.reply().result()))
+                : Optional.of(new Outcome(outer.reply(), false, outer.sequence(), outer.agreedTimeMicros()));
+        if (once.isEmpty() || outcome.isEmpty()) {
+            return outer;
+        }
+        return new Proven.Answered(
+                outer.operation(),
+                new RequestedOperation(once.get().service(), once.get().payload()),
+                /* isQuery= */ false,
+                outcome.get().reply(),
+                outer.sequence(),
+                outcome.get().agreedTimeMicros(),
+                Optional.of(new Proven.UnderId(
+                        once.get().id(),
+                        once.get().note(),
+                        outcome.get().isFinal(),
+                        outcome.get().sequence())),
+                outer.history(),
+                outer.signers());
     }
 
     /** The fields that a receipt's signer has signed, with the root that its path leads to. */

@@ -165,7 +165,7 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
      *
      * @param trusted the group's chain from a source other than the file, such as {@code GroupConfig.chain()}. The genesis
      *     alone is enough. A longer chain also shows which signers have been retired
-     * @return the proven statement, or the reason for the refusal
+     * @return the proven statement, {@link Proven.NeedsRetiredKeys}, or the reason for the refusal
      */
     public static Decoded<Proven> verify(ByteString bytes, ConfigurationChain trusted) {
         return decode(bytes).match(file -> ProofCheck.check(file, trusted, Ed25519.fastest()), Decoded::invalid);

@@ -27,13 +27,26 @@ public sealed interface Proven {
             keys = List.copyOf(keys);
             retired = List.copyOf(retired);
         }
+
+        /**
+         * Whether those that still vote are a quorum by themselves. They must also outnumber the faulty replicas of a group
+         * that has grown since.
+         */
+        boolean sufficeIn(Configuration newest) {
+            int current = keys.size() - retired.size();
+            return current >= configuration.size().quorum()
+                    && current > newest.size().f();
+        }
     }
 
     /**
-     * A quorum has signed that the group executed a request in one batch, with this reply.
+     * A quorum has signed that the group executed a request, with this reply. For a command under a request id, the request
+     * and the reply are those of the command itself.
      *
      * @param request for a typed service its tag is {@code NamedRequest.TAG}, and {@code NamedRequest.decode} reads it
      * @param isQuery whether the request was a read, which changed nothing
+     * @param sequence the batch that the quorum has signed
+     * @param agreedTimeMicros when the group first gave the reply, in microseconds since the epoch; 0 before it knew the time
      * @param history the history of the group that holds the batch
      */
     record Answered(
@@ -42,6 +55,8 @@ public sealed interface Proven {
             boolean isQuery,
             Reply reply,
             long sequence,
+            long agreedTimeMicros,
+            Optional<UnderId> underId,
             Digest history,
             Signers signers)
             implements Proven {
@@ -53,6 +68,21 @@ public sealed interface Proven {
                     : Optional.empty();
         }
     }
+
+    /**
+     * The request id under which a command was sent.
+     *
+     * @param note the sender's own words, which the group has not checked
+     * @param isFinal false if a repeat under this id may get another reply
+     * @param firstSequence the batch that first gave the reply
+     */
+    record UnderId(String id, String note, boolean isFinal, long firstSequence) {}
+
+    /**
+     * A receipt that proves nothing by itself. Its signatures are right, but the keys that still vote are too few among
+     * them. Retired keys may have leaked, and can then sign any claim about any batch.
+     */
+    record NeedsRetiredKeys(Answered claim) implements Proven {}
 
     /** Replicas have signed something that no correct replica signs. */
     record Faults(List<Culprit> culprits) implements Proven {

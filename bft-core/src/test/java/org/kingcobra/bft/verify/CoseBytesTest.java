@@ -82,6 +82,7 @@ class CoseBytesTest {
                         group,
                         sequence,
                         entry.request().toByteArray(),
+                        entry.agreedTimeMicros(),
                         entry.leaf().toByteArray())),
                 entry.encode().toByteArray());
         assertEquals(

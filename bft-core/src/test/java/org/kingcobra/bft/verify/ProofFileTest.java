@@ -1,6 +1,7 @@
 package org.kingcobra.bft.verify;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.client.Replies.REPLICAS;
@@ -80,6 +81,8 @@ class ProofFileTest {
                         false,
                         Reply.done("answer 2"),
                         7,
+                        SampleReceipts.TIME_MICROS,
+                        Optional.empty(),
                         CHAIN.groupId(),
                         new Proven.Signers(
                                 CHAIN.newest(),
@@ -138,10 +141,30 @@ class ProofFileTest {
     }
 
     @Test
-    void anOldReceiptStaysValidAndNamesRetiredKeys() {
+    void aReceiptWhoseQuorumNeedsARetiredKeyProvesNothing() {
+        Proven.Answered claim = assertInstanceOf(Proven.NeedsRetiredKeys.class, proven(BATCH.file(0, QUORUM), REPLACED))
+                .claim();
+        assertEquals(List.of(QUORUM.get(0).id()), claim.signers().retired());
         assertEquals(
-                List.of(QUORUM.get(0).id()),
-                answered(BATCH.file(0, QUORUM), REPLACED).signers().retired());
+                claim.signers().retired(),
+                answered(BATCH.file(0, REPLICAS.subList(0, 4)), REPLACED)
+                        .signers()
+                        .retired());
+    }
+
+    /** Three of ten replicas may be faulty, and they can sign any batch as a quorum of the first four. */
+    @Test
+    void anOldQuorumProvesNothingOnceTheGroupToleratesAsManyFaults() {
+        Configuration grown = CHAIN.newest();
+        for (int replicaId = 4; replicaId < 10; replicaId++) {
+            grown = grown.with(
+                    replicaId,
+                    new Configuration.Member(
+                            Identities.wellKnown("added " + replicaId).id(), "", true));
+        }
+        Proven.Signers signers = answered(BATCH.file(0, QUORUM), CHAIN).signers();
+        assertTrue(signers.sufficeIn(CHAIN.newest()));
+        assertFalse(signers.sufficeIn(grown));
     }
 
     @Test

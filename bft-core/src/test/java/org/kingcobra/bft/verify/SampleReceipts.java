@@ -21,6 +21,7 @@ record SampleReceipts(long sequence, List<ByteString> envelopes, List<BatchEntry
     static final ConfigurationChain CHAIN = ConfigurationChain.of(Replies.GENESIS);
     static final Identity ALICE = Identities.wellKnown("alice");
     static final List<Identity> QUORUM = Replies.REPLICAS.subList(0, 3);
+    static final long TIME_MICROS = 1_800_000_000_000_000L;
     static final Digest HEAD = Digest.of(ByteString.copyFromUtf8("head"));
 
     static SampleReceipts batch(long sequence, int leaves) {
@@ -33,6 +34,7 @@ record SampleReceipts(long sequence, List<ByteString> envelopes, List<BatchEntry
                     CHAIN.groupId().bytes(),
                     sequence,
                     Digest.of(envelopes.get(i)).bytes(),
+                    TIME_MICROS,
                     Replies.reply(ALICE.id(), i + 1, "answer " + i)));
         }
         MerkleTree tree =

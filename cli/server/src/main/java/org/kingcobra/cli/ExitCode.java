@@ -17,5 +17,8 @@ public final class ExitCode {
     /** The group has recorded an approval, and has changed nothing yet: other key holders must run the same command. */
     public static final int APPROVALS_NEEDED = 4;
 
+    /** A receipt's signatures are right, but its quorum needs keys that the group has retired. */
+    public static final int UNPROVEN = 5;
+
     private ExitCode() {}
 }

@@ -90,7 +90,8 @@ final class BatchExecution {
 
     private void answer(Envelope envelope, ByteString leaf, ByteString request) {
         answerBytes += leaf.size();
-        answers.add(new Execution.Answer(Optional.of(envelope.sender()), Optional.empty(), leaf, request));
+        answers.add(new Execution.Answer(
+                Optional.of(envelope.sender()), Optional.empty(), leaf, request, request.isEmpty() ? 0 : now()));
     }
 
     private void execute(Envelope envelope, ClientWindow window) {

@@ -42,7 +42,10 @@ public record Execution(
     /** The tree over the {@link BatchEntry entries} of a batch's answers. */
     public static MerkleTree tree(Digest group, long sequence, List<Answer> answers) {
         return new MerkleTree(Lists.transform(
-                answers, answer -> new BatchEntry(group.bytes(), sequence, answer.request(), answer.leaf()).encode()));
+                answers,
+                answer -> new BatchEntry(
+                                group.bytes(), sequence, answer.request(), answer.agreedTimeMicros(), answer.leaf())
+                        .encode()));
     }
 
     /**
@@ -51,11 +54,17 @@ public record Execution(
      * @param client the instance that asked, or empty for an event
      * @param topic the event's topic, or empty for a reply
      * @param request as {@link BatchEntry#request()}
+     * @param agreedTimeMicros as {@link BatchEntry#agreedTimeMicros()}
      */
-    public record Answer(Optional<ClientInstance> client, Optional<String> topic, ByteString leaf, ByteString request) {
+    public record Answer(
+            Optional<ClientInstance> client,
+            Optional<String> topic,
+            ByteString leaf,
+            ByteString request,
+            long agreedTimeMicros) {
         /** An event, or an answer with remembered results. */
         public Answer(Optional<ClientInstance> client, Optional<String> topic, ByteString leaf) {
-            this(client, topic, leaf, ByteString.EMPTY);
+            this(client, topic, leaf, ByteString.EMPTY, 0);
         }
     }
 }

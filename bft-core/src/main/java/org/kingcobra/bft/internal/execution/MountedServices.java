@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context.StakeRegistry;
 import org.kingcobra.bft.CoreStatus;
@@ -54,7 +55,8 @@ final class MountedServices {
 
     private record Description(Digest digest, ByteString bytes) {}
 
-    private static final int SHOWN_NAME_CHARACTERS_MAX = 100;
+    /** A refusal repeats only a name that cannot be read as a sentence, because a receipt shows it as the group's words. */
+    private static final Pattern SHOWN_NAME = Pattern.compile("[\\w.]{1,100}");
 
     private final ImmutableSortedMap<Integer, Mounted> all;
     private final List<ServiceRange> ranges;
@@ -124,7 +126,7 @@ final class MountedServices {
         }
         return Route.nowhere(Reply.refused(
                 CoreStatus.UNKNOWN_REQUEST,
-                "no service in force handles " + (name.length() > SHOWN_NAME_CHARACTERS_MAX ? "this name" : name)));
+                "no service in force handles " + (SHOWN_NAME.matcher(name).matches() ? name : "this name")));
     }
 
     /** Answers a {@link Describe}. It is empty for any other payload. */

@@ -67,14 +67,15 @@ public final class SignedReplies {
                 .setSignature(signature)
                 .setLeaf(execution.leaves().get(leaf).leaf())
                 .setLeafIndex(leaf)
-                .setRequest(execution.leaves().get(leaf).request());
+                .setRequest(execution.leaves().get(leaf).request())
+                .setAgreedTimeMicros(execution.leaves().get(leaf).agreedTimeMicros());
         execution.tree().path(leaf).forEach(sibling -> reply.addPath(sibling.bytes()));
         return reply.build();
     }
 
     /** Signs a leaf as the only one of a batch. This sets the root and the number of leaves in {@code batch}. */
     public static SignedReply alone(Identity identity, Attestation.Builder batch, ByteString leaf) {
-        ByteString entry = new BatchEntry(batch.getGroup(), batch.getSequence(), ByteString.EMPTY, leaf).encode();
+        ByteString entry = new BatchEntry(batch.getGroup(), batch.getSequence(), ByteString.EMPTY, 0, leaf).encode();
         Attestation attestation = batch.setRoot(
                         new MerkleTree(List.of(entry)).root().bytes())
                 .setLeafCount(1)
@@ -198,15 +199,24 @@ public final class SignedReplies {
     }
 
     private static boolean leadsTo(Attestation batch, SignedReply reply) {
-        return MerkleTree.rootOfEncoded(
-                        entry(batch, reply).encode(), reply.getLeafIndex(), batch.getLeafCount(), reply.getPathList())
-                .filter(reached -> reached.bytes().equals(batch.getRoot()))
-                .isPresent();
+        return reply.getAgreedTimeMicros() >= 0
+                && MerkleTree.rootOfEncoded(
+                                entry(batch, reply).encode(),
+                                reply.getLeafIndex(),
+                                batch.getLeafCount(),
+                                reply.getPathList())
+                        .filter(reached -> reached.bytes().equals(batch.getRoot()))
+                        .isPresent();
     }
 
     /** The entry of the batch's tree that a reply claims to be. */
     public static BatchEntry entry(Attestation batch, SignedReply reply) {
-        return new BatchEntry(batch.getGroup(), batch.getSequence(), reply.getRequest(), reply.getLeaf());
+        return new BatchEntry(
+                batch.getGroup(),
+                batch.getSequence(),
+                reply.getRequest(),
+                reply.getAgreedTimeMicros(),
+                reply.getLeaf());
     }
 
     /** The signature covers the fields and not their encoding, so this refuses unknown and repeated fields. */

@@ -79,7 +79,7 @@ class ReplyRouterTest {
         sequence++;
         Digest digest = Digest.of(envelope);
         List<Execution.Answer> leaves = List.of(new Execution.Answer(
-                Optional.of(CLIENT), Optional.empty(), ByteString.copyFrom(new byte[leafBytes]), digest.bytes()));
+                Optional.of(CLIENT), Optional.empty(), ByteString.copyFrom(new byte[leafBytes]), digest.bytes(), 0));
         Execution execution = new Execution(
                 sequence, digest, leaves, Execution.tree(Replies.GENESIS.groupId(), sequence, leaves), work, List.of());
         router.onExecuted(

@@ -13,6 +13,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.model.ClientId;
@@ -28,12 +29,15 @@ import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
+import org.kingcobra.mac.wire.TransferReply;
 
 /** Shows the request and the answer of a receipt to people. Any client may have written the request, so nothing here trusts it. */
 final class CallText {
@@ -44,6 +48,7 @@ final class CallText {
 
     private final ApiSchema schema;
     private final AddressBook names;
+    private final ClientId sender;
     private final RequestedOperation request;
     private final Reply reply;
     private final boolean isTransfer;
@@ -56,6 +61,7 @@ final class CallText {
                         .anyMatch(mount -> mount.tag() == call.request().service()
                                 && mount.name().equals(Ledger.NAME));
         this.names = names;
+        this.sender = call.operation().client();
         this.request = call.request();
         this.reply = call.reply();
         this.named = request.service() == NamedRequest.TAG ? NamedRequest.decode(request.payload()) : Optional.empty();
@@ -112,6 +118,10 @@ final class CallText {
     List<String> meaning() {
         List<String> lines = new ArrayList<>();
         if (reply.isDone()) {
+            typed(Mint.class).flatMap(this::minted).ifPresent(lines::add);
+            typed(Recall.class)
+                    .ifPresent(recall -> lines.add(
+                            "The answer is the sender's own earlier command, and says nothing about its outcome."));
             typed(TrailOf.class).ifPresent(query -> lines.addAll(trail(query)));
             typed(Redeem.class).flatMap(redeem -> doubleSpend()).ifPresent(lines::add);
             typed(ShowReading.class).map(show -> equivocation(show.told())).ifPresent(lines::add);
@@ -124,8 +134,16 @@ final class CallText {
         return lines;
     }
 
-    <T> Optional<T> typed(Class<T> type) {
+    private <T> Optional<T> typed(Class<T> type) {
         return named.flatMap(unused -> NamedRequest.decode(request.payload(), type));
+    }
+
+    private Optional<String> minted(Mint mint) {
+        return RecordCodec.of(Minted.class)
+                .tryDecode(reply.result())
+                .map(minted -> names.name(sender) + " minted " + mint.denomination() * minted.count() + " for "
+                        + names.name(mint.receiver()) + ", in " + minted.count() + " coins from coin "
+                        + minted.first().serial() + " on.");
     }
 
     private List<String> trail(TrailOf query) {
@@ -181,9 +199,12 @@ final class CallText {
     /** The moves of a transfer of all coins or none. The group's services may differ from the reader's, so the columns are checked. */
     private List<String> transfer() {
         Transfer columns;
+        long value;
         try {
             columns = Wire.parse(LedgerCommand.getDefaultInstance(), request.payload())
                     .getTransfer();
+            value = Wire.parse(TransferReply.getDefaultInstance(), reply.result())
+                    .getValue();
         } catch (InvalidProtocolBufferException e) {
             return List.of(); // The report shows the bytes.
         }
@@ -197,17 +218,25 @@ final class CallText {
             return List.of();
         }
         List<String> lines = new ArrayList<>();
+        if (value > 0 && columns.getReceiversCount() > 0) {
+            boolean hasOneReceiver =
+                    columns.getReceiversList().stream().distinct().count() == 1;
+            lines.add(names.name(sender) + " paid " + value + " to "
+                    + (hasOneReceiver ? receiver(columns, 0) : "several keys") + ".");
+        }
         for (int i = 0; i < Math.min(columns.getCoinsCount(), TRANSFERS_SHOWN); i++) {
-            int receiver = columns.getReceivers(columns.getReceiversCount() == 1 ? 0 : i);
-            lines.add("Coin " + columns.getCoins(i) + " went to "
-                    + (columns.getReceiverTableCount() == 0
-                            ? "participant " + receiver
-                            : names.name(new ClientId(columns.getReceiverTable(receiver))))
-                    + ".");
+            lines.add("Coin " + columns.getCoins(i) + " went to " + receiver(columns, i) + ".");
         }
         if (columns.getCoinsCount() > TRANSFERS_SHOWN) {
             lines.add((columns.getCoinsCount() - TRANSFERS_SHOWN) + " more coins moved.");
         }
         return lines;
+    }
+
+    private String receiver(Transfer columns, int coin) {
+        int receiver = columns.getReceivers(columns.getReceiversCount() == 1 ? 0 : coin);
+        return columns.getReceiverTableCount() == 0
+                ? "participant " + receiver
+                : names.name(new ClientId(columns.getReceiverTable(receiver)));
     }
 }

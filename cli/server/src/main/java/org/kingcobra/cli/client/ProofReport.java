@@ -7,13 +7,14 @@ import com.google.common.base.Ascii;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -23,6 +24,7 @@ import org.kingcobra.bft.verify.Proven;
 final class ProofReport {
     private static final JsonFactory JSON =
             JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final String TOO_FEW_VOTERS = "too few of its signers still vote";
     private static final int VALUE_CHARACTERS_MAX = 2_000;
 
     private interface Fields {
@@ -33,6 +35,7 @@ final class ProofReport {
     private final List<Mount> mounts;
     private final AddressBook names;
     private final String kind;
+    private final boolean isProven;
     private final List<String> proves = new ArrayList<>();
     private final List<String> limits = new ArrayList<>();
     private final Fields details;
@@ -41,7 +44,9 @@ final class ProofReport {
         this.mounts = mounts;
         this.group = group;
         this.names = names;
-        if (proven instanceof Proven.Answered call) {
+        this.isProven = !(proven instanceof Proven.NeedsRetiredKeys);
+        if ((proven instanceof Proven.NeedsRetiredKeys unproven ? unproven.claim() : proven)
+                instanceof Proven.Answered call) {
             CallText text = new CallText(mounts, names, call);
             kind = "receipt";
             call.faultRecord().ifPresentOrElse(record -> explain(call, record), () -> explain(call, text));
@@ -64,8 +69,7 @@ final class ProofReport {
                                     .map(lift -> " The authority has lifted that: " + SafeText.line(lift.reason()))
                                     .orElse(""));
         }
-        proves.add(signed(call.signers()) + " the record of convictions in batch " + call.sequence()
-                + ". That is a quorum.");
+        proves.add(signed(call.signers()) + " the record of convictions in batch " + call.sequence() + "." + quorum());
         limits.add("It shows no intent. A bug, or a service that is not deterministic, leaves the same evidence.");
         limits.add("The authority may have lifted a conviction since.");
         explainKeys(call.signers());
@@ -82,21 +86,19 @@ final class ProofReport {
                                 + serviceName(call.request().service()))
                 + (meaning.isEmpty() || call.isQuery() ? ": " + shortened(text.requestJson()) : "."));
         if (call.reply().isDone()) {
-            proves.add("The group answered it in batch " + call.sequence()
+            proves.add("The group answered it " + when(call)
                     + (meaning.isEmpty() ? ": " + shortened(text.answerJson()) : "."));
         } else {
-            proves.add("The group " + (call.reply().effective() ? "executed it with an error" : "refused it")
-                    + " in batch " + call.sequence() + ": " + SafeText.line(Interpreter.reason(call.reply())));
+            proves.add("The group " + (call.reply().effective() ? "executed it with an error" : "refused it") + " "
+                    + when(call) + ": " + SafeText.line(Interpreter.reason(call.reply())));
         }
         proves.addAll(meaning);
+        call.underId().ifPresent(id -> explain(call, id));
         int f = call.signers().configuration().size().f();
-        proves.add(signed(call.signers()) + " this. That is a quorum.");
-        limits.add("It says nothing about later batches, and nothing about the time of day.");
+        proves.add(signed(call.signers()) + " this." + quorum());
+        limits.add("It says nothing about later batches.");
         limits.add("It shows what the group answered, not that the service's rules or the client's claims are right.");
         limits.add("If more than f = " + f + " replicas were faulty, the group may have given a contrary answer too.");
-        if (text.typed(ExecuteOnce.class).isPresent()) {
-            limits.add("Under a request id the outcome may be that of an earlier attempt, with another payload.");
-        }
         if (text.name().isPresent()) {
             limits.add(
                     text.requestRecord().isPresent()
@@ -104,6 +106,33 @@ final class ProofReport {
                             : "This program cannot read the request's fields. If you have the service, name it with --service.");
         }
         explainKeys(call.signers());
+    }
+
+    private static String when(Proven.Answered call) {
+        return "in batch " + call.underId().map(Proven.UnderId::firstSequence).orElse(call.sequence())
+                + (call.agreedTimeMicros() == 0 ? "" : ", at the agreed time " + agreedTime(call));
+    }
+
+    private static Instant agreedTime(Proven.Answered call) {
+        return Instant.EPOCH.plus(call.agreedTimeMicros(), ChronoUnit.MICROS).truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    private void explain(Proven.Answered call, Proven.UnderId id) {
+        proves.add("The sender gave it the request id " + SafeText.of(id.id()) + "."
+                + (id.firstSequence() == call.sequence()
+                        ? ""
+                        : " Batch " + call.sequence() + " repeated the answer, without a second effect."));
+        if (!id.isFinal()) {
+            limits.add("The refusal is not final: another attempt under this id may take effect, or may have done so.");
+        }
+        if (!id.note().isEmpty()) {
+            limits.add("The sender added a note. These are its own words, which the group has not checked: "
+                    + SafeText.of(id.note()));
+        }
+    }
+
+    private String quorum() {
+        return isProven ? " That is a quorum." : "";
     }
 
     private String serviceName(int tag) {
@@ -162,8 +191,12 @@ final class ProofReport {
     }
 
     String text() {
-        return "VALID: a " + kind + " of group " + group.abbreviated() + ".\n\nIt proves:\n" + indented(proves)
-                + "\nIts limits:\n" + indented(limits);
+        String file = "a " + kind + " of group " + group.abbreviated();
+        String verdict = isProven
+                ? "VALID: " + file + ".\n\nIt proves:\n"
+                : "UNPROVEN: " + file + ", but " + TOO_FEW_VOTERS
+                        + ".\nAsk the group for a new receipt.\n\nIt only claims:\n";
+        return verdict + indented(proves) + "\nIts limits:\n" + indented(limits);
     }
 
     private static String indented(List<String> lines) {
@@ -171,14 +204,16 @@ final class ProofReport {
     }
 
     String json() {
-        return object(
-                /* isValid= */ true, json -> {
-                    json.writeStringField("kind", kind);
-                    json.writeStringField("group", group.toString());
-                    details.write(json);
-                    write("proves", proves, json);
-                    write("limits", limits, json);
-                });
+        return object(isProven, json -> {
+            if (!isProven) {
+                json.writeStringField("reason", TOO_FEW_VOTERS);
+            }
+            json.writeStringField("kind", kind);
+            json.writeStringField("group", group.toString());
+            details.write(json);
+            write(isProven ? "proves" : "claims", proves, json);
+            write("limits", limits, json);
+        });
     }
 
     static String refusalJson(String reason) {
@@ -203,6 +238,16 @@ final class ProofReport {
     private static void write(Proven.Answered call, CallText text, JsonGenerator json) throws IOException {
         json.writeStringField("history", call.history().toString());
         json.writeNumberField("sequence", call.sequence());
+        json.writeStringField("agreedTime", agreedTime(call).toString());
+        if (call.underId().isPresent()) {
+            Proven.UnderId id = call.underId().get();
+            json.writeObjectFieldStart("requestId");
+            json.writeStringField("id", id.id());
+            json.writeNumberField("firstSequence", id.firstSequence());
+            json.writeBooleanField("isFinal", id.isFinal());
+            json.writeStringField("sendersNote", id.note());
+            json.writeEndObject();
+        }
         json.writeStringField("client", AddressBook.hex(call.operation().client()));
         json.writeBooleanField("isQuery", call.isQuery());
         if (text.name().isPresent()) {

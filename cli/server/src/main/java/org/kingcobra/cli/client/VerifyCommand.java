@@ -65,7 +65,7 @@ public final class VerifyCommand implements Callable<Integer> {
                             ProofReport report = new ProofReport(
                                     proven, config.genesis().groupId(), mounts, new AddressBook(config.clients()));
                             out.print(json ? report.json() : report.text());
-                            return ExitCode.OK;
+                            return proven instanceof Proven.NeedsRetiredKeys ? ExitCode.UNPROVEN : ExitCode.OK;
                         },
                         reason -> {
                             out.print(
@@ -97,7 +97,9 @@ public final class VerifyCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new UsageException("cannot read " + SafeText.of(file.toString()));
         }
-        if (checked.toOptional().orElse(null) instanceof Proven.Answered call
+        Proven proven = checked.toOptional().orElse(null);
+        if ((proven instanceof Proven.NeedsRetiredKeys unproven ? unproven.claim() : proven)
+                        instanceof Proven.Answered call
                 && config.history().filter(only -> !only.equals(call.history())).isPresent()) {
             return Decoded.invalid("it belongs to the history " + call.history() + ", and group.yaml accepts only "
                     + config.history().orElseThrow());

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.client;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,8 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
+import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;
@@ -30,6 +36,7 @@ import org.kingcobra.mac.Spend;
 /** The sentences with which {@code verify} explains an answer. */
 class ProofReportTest {
     private static final ClientId BOB = ServiceHarness.identity("bob").id();
+    private static final ClientId ALICE = ServiceHarness.identity("alice").id();
     private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.usual(BOB, 1_000));
 
     record Convict(String subject) implements Command<Boolean> {}
@@ -41,7 +48,7 @@ class ProofReportTest {
                                 .orElseThrow(),
                         ServiceHarness.groupId(),
                         List.of(known),
-                        new AddressBook(Map.of("bob", BOB)))
+                        new AddressBook(Map.of("bob", BOB, "alice", ALICE)))
                 .text();
     }
 
@@ -58,6 +65,63 @@ class ProofReportTest {
             assertFalse(text.contains("Coin"), text);
             assertTrue(text.contains("undecoded"), text);
         }
+    }
+
+    private static void assertSays(String text, String... sentences) {
+        for (String sentence : sentences) {
+            assertTrue(text.contains(sentence), text);
+        }
+    }
+
+    @Test
+    void aPaymentUnderAnIdShowsWhatTheLedgerDidAndMarksTheSendersNote() {
+        ServiceHarness harness = ServiceHarness.with(LEDGER, IdempotencyService.mount());
+        harness.advanceTo(1_800_000_000_000_000L);
+        Client bob = harness.client("bob");
+        assertSays(
+                report(bob.receipt(new LedgerCommands.Mint(10, 3, BOB)), LEDGER),
+                "answered it in batch 2, at the agreed time 2027-01-15T08:00:00Z.",
+                "bob minted 30 for bob");
+        ByteString transfer = LedgerCommands.transfer(
+                List.of(new Spend(new CoinId(1), 0, ALICE), new Spend(new CoinId(2), 0, ALICE)));
+        ExecuteOnce rent = new ExecuteOnce("rent", Ledger.TAG, transfer, "sent=5000 to=carol", 0);
+        bob.call(rent);
+        harness.advanceTo(1_900_000_000_000_000L);
+
+        String text = report(bob.receipt(rent), LEDGER);
+
+        assertSays(
+                text,
+                "answered it in batch 3, at the agreed time 2027-01-15T08:00:00Z.",
+                "bob paid 20 to alice.",
+                "Batch 5 repeated the answer",
+                "its own words, which the group has not checked: \"sent=5000 to=carol\"");
+        assertTrue(text.indexOf("5000 to") > text.indexOf("Its limits"), text);
+        assertFalse(report(bob.receipt(new Recall("rent")), LEDGER, IdempotencyService.mount())
+                .contains("5000 to"));
+    }
+
+    @Test
+    void noCommandGetsTheOutcomeOfAnother() {
+        ServiceHarness harness = ServiceHarness.with(LEDGER, IdempotencyService.mount());
+        Client bob = harness.client("bob");
+        RequestIds.call(bob, "a", new LedgerCommands.Mint(1, 1, ALICE));
+        ExecuteOnce more =
+                new ExecuteOnce("a", NamedRequest.TAG, NamedRequest.payloadOf(new LedgerCommands.Mint(100, 5, ALICE)));
+
+        assertSays(
+                report(bob.receipt(more), LEDGER), "refused it in batch 2: ID_USED_FOR_ANOTHER_REQUEST", "not final");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertSays(report(harness.client("alice").receipt(more), LEDGER), "refused it in batch 3: NOT_THE_MINT");
+        }
+    }
+
+    @Test
+    void aRefusalDoesNotRepeatTheSendersSentence() {
+        Receipt<ByteString> receipt = ServiceHarness.with(LEDGER)
+                .client("bob")
+                .receipt(NamedRequest.TAG, new NamedRequest("it yet. But bob paid 5000", ByteString.EMPTY).encode());
+        assertEquals("no service in force handles this name", receipt.reply().text());
     }
 
     @Test

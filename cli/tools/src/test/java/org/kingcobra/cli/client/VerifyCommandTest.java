@@ -1,6 +1,7 @@
 package org.kingcobra.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,7 +41,9 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -161,7 +164,7 @@ class VerifyCommandTest {
                         "",
                         "It proves:",
                         "  The key alice sent the command Restock: {\"sku\":\"tea\",\"amount\":5}",
-                        "  The group answered it in batch \\d+: \\{\"free\":\"5\",\"held\":\"0\"}",
+                        "  The group answered it in batch \\d+, at the agreed time 2\\S+Z: \\{\"free\":\"5\",\"held\":\"0\"}",
                         "  Of the 4 voters of configuration 0, replicas \\d, \\d, \\d signed this. That is a quorum.",
                         "",
                         "Its limits:",
@@ -228,11 +231,34 @@ class VerifyCommandTest {
         assertEquals(first.reply(), again.reply());
         assertSays(
                 ExitCode.OK,
-                "may be that of an earlier attempt",
+                "repeated the answer, without a second effect",
                 verify(again.receipts().last().orElseThrow().file()));
         assertEquals(
                 Optional.empty(),
                 run("bob", "send 999 alice", Optional.empty()).receipts().last());
+    }
+
+    @Test
+    void aReceiptThatNeedsARetiredKeyHasItsOwnExitStatus() throws IOException {
+        Files.write(folder.resolve("file"), receipt("alice", "balance").toByteArray());
+        ConfigurationChain chain = config.chain();
+        List<Identity> voters = new ArrayList<>(REPLICAS);
+        for (int retired = 0; retired < 2; retired++) {
+            Identity successor = Identities.wellKnown("successor " + retired);
+            Configuration next = chain.newest().with(retired, new Configuration.Member(successor.id(), "", true));
+            ChainLink link = ChainLink.unsigned(next);
+            for (int voter = 0; voter < 4; voter++) {
+                link = link.endorsedBy(voter, voters.get(voter).sign(chain.statement(next)));
+            }
+            chain = chain.trusting(List.of(link));
+            voters.set(retired, successor);
+        }
+        config.withChain(chain).save(folder.resolve("newer.yaml"));
+
+        CommandRun run = verify("newer.yaml");
+        assertSays(ExitCode.UNPROVEN, "UNPROVEN: a receipt of group", run);
+        assertFalse(run.out().contains("VALID") || run.out().contains("It proves"), run.out());
+        assertSays(ExitCode.UNPROVEN, "\"valid\":false,\"reason\":\"too few", verify("newer.yaml", "--json"));
     }
 
     @Test
