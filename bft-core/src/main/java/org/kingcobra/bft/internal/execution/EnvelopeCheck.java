@@ -70,14 +70,18 @@ public final class EnvelopeCheck implements EnvelopeReader {
         }
     }
 
-    /** A parser takes the last occurrence of a field, so this does too. */
+    /** A parser takes the last occurrence of a field, so this does too. It gives up on far more fields than an envelope has. */
     private static ByteString lastField(ByteString message, int number) throws IOException {
         CodedInputStream input = message.newCodedInput();
         input.enableAliasing(true);
         ByteString found = ByteString.EMPTY;
+        int fields = 0;
         for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
             int wireType = WireFormat.getTagWireType(tag);
-            if (WireFormat.getTagFieldNumber(tag) == number && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+            if (++fields > 2 * Limits.ENVELOPE_OPERATIONS_MAX) {
+                return ByteString.EMPTY;
+            } else if (WireFormat.getTagFieldNumber(tag) == number
+                    && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                 found = input.readBytes();
             } else if (wireType == WireFormat.WIRETYPE_START_GROUP || !input.skipField(tag)) {
                 return ByteString.EMPTY;

@@ -50,6 +50,9 @@ public final class Connection {
     /** How long a refused connection stays open, unread. */
     private static final int LINGER_MILLIS = 1_000;
 
+    /** How often a paused key is looked at again. */
+    private static final int PAUSE_MILLIS_MAX = 50;
+
     private static final int SLICE_BYTES = 64 << 10;
     private static final int REASON_CHARS_MAX = 300;
     private static final Duration REFRESH_DELAY_MIN = Duration.ofSeconds(5);
@@ -182,6 +185,7 @@ public final class Connection {
         frameBytesMax = newFrameBytesMax;
         isEstablished = true;
         silentTicks = 0;
+        pauseIfDue(); // A new connection does not end the pause of its key.
     }
 
     /** Queues a frame and never blocks. If the other side does not read, the connection is closed. */
@@ -319,7 +323,8 @@ public final class Connection {
 
     /** Busy clients share one window, because keys and connections cost nothing. Each replica has its own. */
     private void pauseIfDue() {
-        if (!isPaused && windowBytes >= WINDOW_BYTES / (link == null ? 1 + transport.pausedClients : 1)) {
+        boolean isFull = windowBytes >= WINDOW_BYTES / (link == null ? 1 + transport.pausedClients : 1);
+        if (!isPaused && (isFull || pauseMicros() > 0)) {
             transport.pausedClients += link == null ? 1 : 0;
             windowBytes = 0;
             isPaused = true;
@@ -333,7 +338,16 @@ public final class Connection {
         }
     }
 
+    private long pauseMicros() {
+        return isOpen() ? transport.handler.pauseMicros(key()) : 0;
+    }
+
     private void resume() {
+        long pauseMicros = pauseMicros();
+        if (pauseMicros > 0) {
+            transport.later(this::resume, Math.min(PAUSE_MILLIS_MAX, 1 + pauseMicros / 1_000));
+            return;
+        }
         isPaused = false;
         transport.pausedClients -= link == null ? 1 : 0;
         while (!isPaused && !deferred.isEmpty()) {

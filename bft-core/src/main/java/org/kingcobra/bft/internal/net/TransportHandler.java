@@ -61,6 +61,11 @@ public interface TransportHandler {
         afterFrames(task);
     }
 
+    /** How long the connections of this key are to read nothing; 0 if they may read. It is asked after each frame. */
+    default long pauseMicros(ClientId key) {
+        return 0;
+    }
+
     /** Called once a second. Returns the payload of the heartbeat. */
     ByteString heartbeat();
 }

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.order;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.function.Consumer;
+import org.kingcobra.bft.internal.message.MessageLimits;
 
 /**
  * The parameters of the ordering protocol: limits that all replicas of a group share, and timeouts.
@@ -171,6 +172,11 @@ public record OrderSettings(
     /** L: how far votes may go beyond the stable checkpoint while none is deferred, at least K + W (rule 6). */
     long logLength() {
         return 2L * checkpointInterval + window;
+    }
+
+    /** The limits of a peer's messages. A STOPDATA proves a checkpoint and a window, and holds locks for two logs. */
+    public MessageLimits messageLimits() {
+        return new MessageLimits(batchEnvelopesMax, batchBytesMax, 1 + window + 2 * logLength());
     }
 
     private OrderSettings changed(Consumer<Draft> change) {

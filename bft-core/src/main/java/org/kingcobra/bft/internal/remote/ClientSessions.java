@@ -71,7 +71,7 @@ final class ClientSessions {
     }
 
     /** One instance of a client. Its answers leave on its newest open connection. */
-    private static final class Session implements Inbox.Sender {
+    private final class Session implements Inbox.Sender {
         volatile Connection connection;
         final ArrayDeque<Connection> connections = new ArrayDeque<>();
         final ReplySink sink;
@@ -90,6 +90,11 @@ final class ClientSessions {
         @Override
         public void sentForgery() {
             ban("it sent an envelope with an invalid signature");
+        }
+
+        @Override
+        public void sentInVain(int bytes) {
+            replica.budgets().charge(connection.key(), bytes, 1, RunningReplica.nowMicros());
         }
 
         void ban(String reason) {

@@ -17,10 +17,12 @@ import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.message.MessageLimits;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
+import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.BootToken;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.GroupClient;
@@ -48,6 +50,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Limits;
 
 /** Joins a {@link RunningReplica} to its transport: to its peers, to its clients, and as a client of the group itself. */
 final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
@@ -89,6 +92,11 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     /** Two certificates and the boot tokens of the largest group, with a margin. */
     private static final int HISTORY_BYTES_MAX = 64 << 10;
+
+    /** Any other frame beside ordering and transfer: the replica's own envelope, or the answer to it, with a margin. */
+    private static final int OTHER_BYTES_MAX = 2 * Limits.REPLICA_ENVELOPE_BYTES_MAX;
+
+    private static final MessageLimits FOUNDING_LIMITS = OrderSettings.DEFAULT.messageLimits();
 
     final RunningReplica replica;
     final Transport transport;
@@ -228,8 +236,51 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         owner.unlinked(replicaId);
     }
 
+    /** The replica's thread limits and charges the frames that it gets. All others are limited and charged here. */
     @Override
     public void fromReplica(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+        Transport.Route route = routes().get(replicaId);
+        if (route == null) {
+            return;
+        }
+        boolean isForThread = kind == FrameKind.ORDERING || kind == FrameKind.TRANSFER;
+        if (isForThread && isInOwnHistory(replicaId)) {
+            Links.Topic topic = kind == FrameKind.ORDERING ? Links.Topic.ORDER : Links.Topic.STATE;
+            if (ordersWith(replicaId)) {
+                replica.receive(new Input.Frame(replicaId, Optional.of(route.key()), topic, payload));
+            }
+            return;
+        }
+        replica.budgets().charge(route.key(), payload.size(), isForThread ? 0 : 1, RunningReplica.nowMicros());
+        try {
+            if (!isForThread) {
+                handle(replicaId, kind, limited(kind, payload));
+            }
+        } catch (InvalidProtocolBufferException e) {
+            replica.budgets().malformed(route.key(), RunningReplica.nowMicros());
+            throw e;
+        }
+    }
+
+    private static ByteString limited(FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+        if (kind != FrameKind.FOUNDING) {
+            return LinkCodec.atMost(payload, OTHER_BYTES_MAX);
+        } else if (!FOUNDING_LIMITS.admits(payload)) {
+            throw new InvalidProtocolBufferException("expected a message within the limits of its kind");
+        }
+        return payload;
+    }
+
+    @Override
+    public long pauseMicros(ClientId key) {
+        long micros = replica.budgets().pauseMicros(key, RunningReplica.nowMicros());
+        if (micros > 0 && configurations().newest().replicaIdOf(key) >= 0) {
+            replica.peerLog().paused(configurations().newest().replicaIdOf(key));
+        }
+        return micros;
+    }
+
+    private void handle(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         switch (kind) {
             case BOOT_TOKEN ->
                 owner.witness(
@@ -252,15 +303,13 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     private void fromPeer(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         switch (kind) {
-            case ORDERING -> enqueue(replicaId, Links.Topic.ORDER, payload);
-            case TRANSFER -> enqueue(replicaId, Links.Topic.STATE, payload);
             case REQUEST -> request(replicaId, payload);
             case CHAIN_HEAD -> replica.monitor().heard(replicaId, LinkCodec.chainHead(payload));
             default -> receive(replicaId, kind, payload);
         }
     }
 
-    /** A peer's link carries its own envelopes only. A peer is never banned: it stays within its share of the inbox. */
+    /** A peer's link carries its own envelopes only. A peer is never banned: it stays within its budget. */
     private void request(int replicaId, ByteString envelope) {
         Transport.Route route = routes().get(replicaId);
         if (route != null && EnvelopeCheck.names(envelope, route.key())) {
@@ -268,13 +317,8 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                     replicaId, envelope, () -> replica.peerLog().refused(replicaId, Refusal.INVALID_SIGNATURE)));
         } else {
             replica.peerLog().refused(replicaId, Refusal.MALFORMED);
-        }
-    }
-
-    private void enqueue(int replicaId, Links.Topic topic, ByteString payload) {
-        Transport.Route route = routes().get(replicaId);
-        if (route != null && ordersWith(replicaId)) {
-            replica.receive(new Input.Frame(replicaId, Optional.of(route.key()), topic, payload));
+            Optional.ofNullable(route)
+                    .ifPresent(known -> replica.budgets().malformed(known.key(), RunningReplica.nowMicros()));
         }
     }
 

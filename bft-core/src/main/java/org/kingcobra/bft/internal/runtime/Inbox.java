@@ -75,6 +75,9 @@ public final class Inbox {
         /** Its request had an invalid signature. */
         void sentForgery();
 
+        /** Its request has added nothing to the pool, so no batch pays for the check. */
+        default void sentInVain(int bytes) {}
+
         /** Whether its waiting requests are dropped without a check. */
         default boolean isBanned() {
             return false;

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,6 +29,7 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchValidation;
@@ -44,8 +46,10 @@ import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.MessageLimits;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.net.NetworkDriver;
+import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.replica.Boot;
@@ -96,6 +100,7 @@ public final class RunningReplica implements ReplicaHandle {
     private final ReplicaMonitor monitor;
     private final PeerLog peerLog;
     private final FailureLog failures;
+    private final SenderBudgets budgets = new SenderBudgets();
 
     private volatile ReplicaSetup setup;
     private volatile @Nullable Loop loop;
@@ -332,6 +337,10 @@ public final class RunningReplica implements ReplicaHandle {
         return peerLog;
     }
 
+    public SenderBudgets budgets() {
+        return budgets;
+    }
+
     @Override
     public long executed() {
         return executedSequence;
@@ -386,6 +395,10 @@ public final class RunningReplica implements ReplicaHandle {
         private final CheckedEnvelopes envelopes;
         private final BatchValidation validation;
         private final ReplicaConfig config;
+        private final MessageLimits messageLimits;
+
+        /** The checks of replicas' signatures so far. A frame pays for those that it causes. */
+        private final AtomicLong verified = new AtomicLong();
 
         private final CountDownLatch handedOver = new CountDownLatch(1);
         /** Completes when the log is replayed, or the thread has ended. It holds the reason if the services do not fit. */
@@ -412,8 +425,13 @@ public final class RunningReplica implements ReplicaHandle {
                     new EnvelopeCheck(
                             genesis.groupId(), setup.signatures(), setup.order().batchBytesMax()),
                     setup.inboxBytes());
+            messageLimits = setup.order().messageLimits();
+            SignatureCheck counted = (signer, message, signature) -> {
+                verified.incrementAndGet();
+                return setup.signatures().verify(signer, message, signature);
+            };
             Membership membership =
-                    Membership.first(setup.group().chain(), setup.signatures()).inHistory(replies.history());
+                    Membership.first(setup.group().chain(), counted).inHistory(replies.history());
             Supplier<BatchExecutor> newExecutor = () -> BatchExecutor.upgradable(
                             genesis, envelopes.decided(), setup.mounts(), setup.limits(), setup.signatures())
                     .inHistory(membership.history());
@@ -637,19 +655,13 @@ public final class RunningReplica implements ReplicaHandle {
                         "replica {} drops a frame of a key that no longer belongs to replica {}",
                         replicaId,
                         frame.from());
-            } else if (input instanceof Input.Frame frame && frame.topic() == Links.Topic.STATE) {
-                TransferCodec.decode(frame.bytes())
-                        .ifPresentOrElse(
-                                message -> node.receive(frame.from(), message, nowMicros()),
-                                () -> peerLog.refused(frame.from(), Refusal.MALFORMED));
             } else if (input instanceof Input.Frame frame) {
-                MessageCodec.decode(frame.bytes(), disk.format)
-                        .map(message -> {
-                            monitor.received(frame.from(), message);
-                            return node.receive(frame.from(), message, nowMicros());
-                        })
-                        .orElse(Optional.of(Refusal.MALFORMED))
-                        .ifPresent(reason -> peerLog.refused(frame.from(), reason));
+                long verifiedBefore = verified.get();
+                boolean isFree = frame.topic() == Links.Topic.STATE ? handleTransfer(frame) : handleOrdering(frame);
+                long signatures = verified.get() - verifiedBefore;
+                frame.key()
+                        .filter(key -> !isFree)
+                        .ifPresent(key -> budgets.charge(key, frame.bytes().size(), signatures, nowMicros()));
             } else if (input instanceof Input.Query query) {
                 node.read(query.request(), nowMicros());
             } else if (input instanceof Input.Link link) {
@@ -661,6 +673,52 @@ public final class RunningReplica implements ReplicaHandle {
             }
         }
 
+        /** Returns whether the frame answers a request of this replica. */
+        private boolean handleTransfer(Input.Frame frame) {
+            Optional<TransferMessage> message = TransferCodec.decode(frame.bytes());
+            if (message.isEmpty()) {
+                refuse(frame, Refusal.MALFORMED);
+                return false;
+            }
+            boolean isAwaited = frame.key()
+                    .filter(key -> budgets.takeAwaited(key, message.get(), nowMicros()))
+                    .isPresent();
+            node.receive(frame.from(), message.get(), nowMicros());
+            return isAwaited;
+        }
+
+        /**
+         * Returns whether the frame is free. The leader's proposal is, because a lagging replica executes nothing that would
+         * pay for it.
+         */
+        private boolean handleOrdering(Input.Frame frame) {
+            Optional<Message> decoded = Optional.of(frame.bytes())
+                    .filter(messageLimits::admits)
+                    .flatMap(bytes -> MessageCodec.decode(bytes, disk.format));
+            if (decoded.isEmpty()) {
+                refuse(frame, Refusal.MALFORMED);
+                return false;
+            }
+            Message message = decoded.get();
+            monitor.received(frame.from(), message);
+            node.receive(frame.from(), message, nowMicros()).ifPresent(reason -> refuse(frame, reason));
+            int leader = node.order().map(OrderingReplica::leader).orElse(-1);
+            if (message instanceof Message.Forward && leader == replicaId) {
+                return frame.key()
+                        .filter(key -> budgets.takeForward(key, nowMicros()))
+                        .isPresent();
+            }
+            return (message instanceof Message.Propose || message instanceof Message.ProposeDigests)
+                    && leader == frame.from();
+        }
+
+        private void refuse(Input.Frame frame, Refusal reason) {
+            peerLog.refused(frame.from(), reason);
+            if (reason == Refusal.MALFORMED) {
+                frame.key().ifPresent(key -> budgets.malformed(key, nowMicros()));
+            }
+        }
+
         /** A client that repeats an executed envelope has missed the answer. It learns that it must recall it. */
         private void submit(ByteString envelope, Inbox.Sender sender) {
             if (sender.isBanned() || replies.router.onRequest(envelope)) {
@@ -668,6 +726,9 @@ public final class RunningReplica implements ReplicaHandle {
             }
             Admission admission = node.submit(envelope, nowMicros());
             monitor.admitted(admission);
+            if (admission.outcome() != Admission.Outcome.TAKEN && !admission.equals(Admission.ANSWERED)) {
+                sender.sentInVain(envelope.size());
+            }
             if (admission.reason().equals(EnvelopeCheck.UNSIGNED)) {
                 sender.sentForgery();
                 return;
@@ -699,6 +760,7 @@ public final class RunningReplica implements ReplicaHandle {
 
         @Override
         public void send(int to, TransferMessage message) {
+            Optional.ofNullable(peerKeys.get(to)).ifPresent(key -> budgets.sent(key, message, nowMicros()));
             transmit(to, Links.Topic.STATE, TransferCodec.encode(message));
         }
 
@@ -745,6 +807,9 @@ public final class RunningReplica implements ReplicaHandle {
                 replies.send(batch, execution);
             }
             logSwitches();
+            long batchBytes =
+                    batch.envelopes().stream().mapToLong(ByteString::size).sum();
+            budgets.executed(peerKeys.values(), batchBytes, nowMicros());
             ownOperation = node.host().firstFreeOperation(replies.identity().id());
             envelopes.forget(batch.digests(), execution.waitingOn());
         }

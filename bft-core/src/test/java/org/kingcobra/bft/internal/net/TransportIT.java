@@ -43,6 +43,7 @@ import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
@@ -63,6 +64,8 @@ class TransportIT {
         final List<ByteString> frames = new CopyOnWriteArrayList<>();
         final AtomicInteger losses = new AtomicInteger();
         final Transport transport;
+        final AtomicInteger pauses = new AtomicInteger();
+        volatile boolean isPausing;
         volatile LinkHello hello = formats(1, 2);
         volatile CompletableFuture<Boolean> reading = CompletableFuture.completedFuture(true);
 
@@ -122,6 +125,11 @@ class TransportIT {
         }
 
         @Override
+        public long pauseMicros(ClientId key) {
+            return isPausing ? pauses.incrementAndGet() : 0;
+        }
+
+        @Override
         public ByteString heartbeat() {
             return ByteString.EMPTY;
         }
@@ -171,6 +179,24 @@ class TransportIT {
         await().until(() -> dialer.frames.equals(sent));
         listener.transport.route(Map.of());
         dialer.awaitProblem("expected the key of another replica");
+    }
+
+    @Test
+    void aNewConnectionOfAPausedKeyReadsNothingAndLosesNothing() throws IOException {
+        Side dialer = side();
+        Side listener = side();
+        listener.isPausing = true;
+        pair(dialer, listener);
+        List<ByteString> sent = List.of(ByteString.copyFromUtf8("first"), ByteString.copyFrom(new byte[100_000]));
+        Connection link = dialer.link();
+        sent.forEach(frame -> link.send(FrameKind.ORDERING, frame));
+
+        int before = listener.pauses.get();
+        await().until(() -> listener.pauses.get() > before + 100);
+        assertEquals(List.of(), listener.frames);
+
+        listener.isPausing = false;
+        await().until(() -> listener.frames.equals(sent));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ImmutableMultiset;
@@ -22,6 +23,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.NetworkDriver;
@@ -31,6 +33,9 @@ import org.kingcobra.bft.model.Genesis;
 
 class InboxTest {
     private final Inbox inbox = new Inbox(1_024);
+    private final List<ClientId> keys = IntStream.range(0, 4)
+            .mapToObj(replicaId -> ContractGroup.replica(replicaId).id())
+            .toList();
 
     private boolean put(int from, int bytes) {
         return inbox.put(
@@ -46,11 +51,7 @@ class InboxTest {
         assertTrue(put(3, bytes));
     }
 
-    @Test
-    void aReplicaDropsTheWaitingFramesOfAReplacedKey() {
-        List<ClientId> keys = IntStream.range(0, 4)
-                .mapToObj(replicaId -> ContractGroup.replica(replicaId).id())
-                .toList();
+    private RunningReplica startReplica() {
         Genesis genesis = new Genesis(Identities.nonce(), keys);
         ReplicaHandle.Self member = new ReplicaHandle.Self(genesis, 0, ContractGroup.replica(0));
         RunningReplica replica = new RunningReplica(
@@ -59,6 +60,38 @@ class InboxTest {
                 Links.TO_CLIENTS_ONLY,
                 NetworkDriver.NONE);
         replica.start();
+        return replica;
+    }
+
+    /** Returns whether the frame's sender is in debt after it. Asking for the past keeps the bucket from filling. */
+    private boolean isPausedAfter(RunningReplica replica, int from, Message message) {
+        ByteString bytes = MessageCodec.encode(message);
+        replica.receive(new Inbox.Input.Frame(from, Optional.of(keys.get(from)), Links.Topic.ORDER, bytes));
+        CompletableFuture<Boolean> handled = new CompletableFuture<>();
+        assertTrue(replica.afterInputs(from, node -> handled.complete(true)));
+        return handled.join() && replica.budgets().pauseMicros(keys.get(from), 0) > 0;
+    }
+
+    @Test
+    void aPeerIsPausedAfterAMalformedFrameAndAfterManyThatNobodyAskedFor() {
+        RunningReplica replica = startReplica();
+        try {
+            Batch tooMany = Batch.of(Collections.nCopies(100_000, ByteString.EMPTY));
+            assertTrue(isPausedAfter(replica, 1, new Message.FoundBatch(1, tooMany)));
+
+            replica.budgets().executed(keys, 0, Long.MAX_VALUE / 1_024); // No bucket fills before this time.
+            Message unasked = new Message.FoundBatch(1, Batch.of(List.of(ByteString.copyFrom(new byte[1 << 20]))));
+            assertFalse(isPausedAfter(replica, 2, unasked));
+            assertTrue(IntStream.range(0, 100).anyMatch(again -> isPausedAfter(replica, 2, unasked)));
+            assertFalse(isPausedAfter(replica, 3, new Message.Ping(0)));
+        } finally {
+            replica.close();
+        }
+    }
+
+    @Test
+    void aReplicaDropsTheWaitingFramesOfAReplacedKey() {
+        RunningReplica replica = startReplica();
         try {
             ByteString malformed = ByteString.copyFromUtf8("no message");
             ClientId replaced = Identities.wellKnown("replaced").id();
