@@ -23,6 +23,18 @@ final class OperationBugs {
                                         INTERNAL + "execution.Configurations",
                                         "signatures.verify(command.client(), statement, signature)",
                                         "signature.size() > Digest.BYTES"))
+                        .inReconfiguration(),
+                bug( // In jgroups-raft 1.1.4, a restart from a snapshot brings the old majority back.
+                                "quorum-of-the-genesis",
+                                "a replica that starts from a snapshot counts the quorums of its old group file",
+                                new Edit(
+                                        INTERNAL + "order.OrderState",
+                                        "this.past = new PastVotes();",
+                                        "this.past = new PastVotes(); this.isRestored = incarnation.stable().isPresent();"),
+                                new Edit(
+                                        INTERNAL + "order.OrderState",
+                                        "int quorum() { return membership.size()",
+                                        "boolean isRestored; int quorum() { return (isRestored ? membership.numbered(0) : membership).size()"))
                         .inReconfiguration());
     }
 

@@ -118,4 +118,26 @@ final class RecoveryBugs {
                                 "Math.addExact(sequence, rules.window())",
                                 "Math.addExact(sequence, Math.max(1, rules.window() - 1))")));
     }
+
+    static List<PlantedBug> restoring() {
+        return List.of(
+                bug( // The memory engine of RheaKV 1.3.15 does this, so a deleted key comes back.
+                        "transfer-keeps-removed-entries",
+                        "a transferred state is merged into the replica's own, so removed entries stay",
+                        new Edit(
+                                "org.kingcobra.bft.internal.replica.CheckpointStates",
+                                "fresh.restore(state.state());",
+                                "fresh.restore(before.snapshot()); fresh.restore(state.state());"),
+                        new Edit(
+                                "org.kingcobra.bft.state.ReplicatedMap",
+                                "entries.clear(); List<Map.Entry<K, V>> decoded",
+                                "List<Map.Entry<K, V>> decoded"),
+                        new Edit("org.kingcobra.bft.state.ReplicatedMap", "pages.restore(decoded);", """
+                                decoded.forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
+                                decoded.clear();
+                                entries.forEach((key, value) -> decoded.add(Map.entry(key, value)));
+                                entries.clear();
+                                pages.restore(decoded);
+                                """)));
+    }
 }

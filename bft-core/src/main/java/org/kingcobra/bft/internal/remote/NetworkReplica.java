@@ -314,9 +314,16 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
     }
 
-    /** Queues an event of the event loop, which must not wait for the disk. */
+    /**
+     * Queues an event of the event loop, which must not wait for the disk. A stop holds the lock while it hands the lead
+     * over, and a waiting event would hold up the peers' frames meanwhile.
+     */
     private void stepSoon(LongConsumer event) {
-        bootWork.execute(() -> step(() -> event.accept(RunningReplica.nowMicros())));
+        bootWork.execute(() -> {
+            if (!isStopping.get()) {
+                step(() -> event.accept(RunningReplica.nowMicros()));
+            }
+        });
     }
 
     @Override

@@ -23,18 +23,23 @@ import org.slf4j.LoggerFactory;
  * One replica's record of its peers' misbehaviour: proofs, and reasons for refused messages. No peer can flood the log.
  */
 public final class PeerLog {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
     private static final String REFUSED = "replica {} refused a message of replica {}: {}";
     private static final String FOREIGN =
             "replica {} is in history {}, but replica {} announces history {}: they exchange no messages. Run 'kingcobra status'";
 
     private final int replicaId;
     private final ReplicaMonitor monitor;
+    private final Logger log;
     private final Map<Optional<ClientId>, ReplicaFault> proofs = new ConcurrentHashMap<>();
     private final Set<Map.Entry<Integer, Refusal>> warned = ConcurrentHashMap.newKeySet();
     private final Set<Integer> warnedOfHistory = ConcurrentHashMap.newKeySet();
 
     PeerLog(ReplicaMonitor monitor) {
+        this(monitor, LoggerFactory.getLogger(PeerLog.class));
+    }
+
+    PeerLog(ReplicaMonitor monitor, Logger log) {
+        this.log = log;
         this.replicaId = monitor.replica();
         this.monitor = monitor;
     }
@@ -45,18 +50,18 @@ public final class PeerLog {
             monitor.note(peer, Conduct.INVALID_MESSAGE);
         }
         if (reason.isSuspicious() && warned.add(Map.entry(peer, reason))) {
-            LOG.warn(REFUSED, replicaId, peer, reason);
+            log.warn(REFUSED, replicaId, peer, reason);
         } else {
-            LOG.debug(REFUSED, replicaId, peer, reason);
+            log.debug(REFUSED, replicaId, peer, reason);
         }
     }
 
     /** Warns once for each peer that announces another history. */
     public void foreign(int peer, Digest own, Digest other) {
         if (warnedOfHistory.add(peer)) {
-            LOG.warn(FOREIGN, replicaId, own.abbreviated(), peer, other.abbreviated());
+            log.warn(FOREIGN, replicaId, own.abbreviated(), peer, other.abbreviated());
         } else {
-            LOG.debug(FOREIGN, replicaId, own.abbreviated(), peer, other.abbreviated());
+            log.debug(FOREIGN, replicaId, own.abbreviated(), peer, other.abbreviated());
         }
     }
 
@@ -73,7 +78,7 @@ public final class PeerLog {
 
     void suspect(int peer, String why) {
         monitor.note(peer, Conduct.SUSPICION);
-        LOG.warn("replica {} distrusts replica {}: {}", replicaId, peer, why);
+        log.warn("replica {} distrusts replica {}: {}", replicaId, peer, why);
     }
 
     /** Keeps the first proof against each key. */
@@ -81,7 +86,7 @@ public final class PeerLog {
         ReplicaFault fault = fault(evidence, MessageCodec.encode(evidence, membership));
         monitor.note(fault.replica(), Conduct.PROOF);
         if (proofs.putIfAbsent(evidence.accusedKey(membership.chain()), fault) == null) {
-            LOG.warn("replica {} has proof that replica {} is faulty: {}", replicaId, fault.replica(), fault.kind());
+            log.warn("replica {} has proof that replica {} is faulty: {}", replicaId, fault.replica(), fault.kind());
         }
     }
 
