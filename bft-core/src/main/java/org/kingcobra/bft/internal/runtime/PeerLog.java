@@ -68,7 +68,7 @@ public final class PeerLog {
     /** Warns once for each peer whose frames are not read for a while. */
     public void paused(int peer) {
         if (warned.add(Map.entry(peer, Refusal.OVER_LIMIT))) {
-            LOG.warn(
+            log.warn(
                     "replica {} reads slowly from replica {}, which sends malformed frames or far more than a correct replica"
                             + " needs: check that replica, and replace it if this goes on",
                     replicaId,

@@ -24,6 +24,8 @@ public final class SimRun {
 
     private static final long CONVERGED_EVERY_MICROS = 20_000;
 
+    private static final int GROUPS_WITH_ACCIDENTS = 2;
+
     private final Scenario scenario;
     private final SimGroup group;
     private final RunChecks checks;
@@ -78,8 +80,7 @@ public final class SimRun {
         checks.end();
         upgrade.ifPresent(SimUpgrade::end);
         if (scenario.deployment().hasEmptyFolders()) {
-            FolderAccidents.run(group.random("accidents"), group.settings(), group::reach, group.nowMicros())
-                    .ifPresent(group::violate);
+            runFolderAccidents();
         }
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
             if (group.replica(replicaId).hasRejoined()) {
@@ -87,6 +88,13 @@ public final class SimRun {
             }
         }
         return report();
+    }
+
+    private void runFolderAccidents() {
+        for (int number = 0; number < GROUPS_WITH_ACCIDENTS; number++) {
+            FolderAccidents.run(group.random("accidents " + number), group.settings(), group::reach, group.nowMicros())
+                    .ifPresent(group::violate);
+        }
     }
 
     /**

@@ -49,6 +49,7 @@ public final class FolderAccidents implements BootSite {
         VOLUMES_BACK,
         OLD_COPIES,
         RECORDS_DAMAGED,
+        HISTORY_WITHOUT_FOUNDING,
         HISTORY_NAMED,
         RECONFIGURED
     }
@@ -174,6 +175,11 @@ public final class FolderAccidents implements BootSite {
                 (random.below(2) == 0 ? IntStream.of(one) : most())
                         .forEach(replicaId ->
                                 mount(replicaId, boots.folder(replicaId).damaged(), "a damaged record"));
+            case HISTORY_WITHOUT_FOUNDING -> {
+                correct().forEach(harmed::set); // Even one such folder makes a second history.
+                BootFolder recovered = BootFolder.EMPTY.startedIn(genesis.groupId());
+                most().forEach(replicaId -> mount(replicaId, recovered, "a log of a history without a founding"));
+            }
             case HISTORY_NAMED -> {
                 IntStream.range(0, machines()).forEach(boots::end);
                 namedHistory = boots.folder(one).loggedHistory();

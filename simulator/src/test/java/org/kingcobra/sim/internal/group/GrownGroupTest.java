@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.SimEvent.Started;
@@ -64,6 +65,7 @@ class GrownGroupTest {
 
     /** In jgroups-raft 1.1.4, two of five members confirm a write after such a restart. */
     @Test
+    @Tag("full")
     void theFourFirstReplicasDecideNothingAfterARestartFromTheirSnapshots() {
         group.start();
         IntStream.range(4, REPLICAS).forEach(this::add);
@@ -81,7 +83,9 @@ class GrownGroupTest {
 
         long replayed = pass(1);
         assertEquals(replayed, pass(10));
-        assertEquals(List.of(newest().number()), restoredConfigurations.stream().distinct().toList());
+        assertEquals(
+                List.of(newest().number()),
+                restoredConfigurations.stream().distinct().toList());
         group.restart(4, DiskOutcome.SYNCED_PREFIX);
         assertTrue(pass(20) > replayed, "five replicas are a quorum");
     }
