@@ -14,6 +14,7 @@ public final class PlantedBugs {
             .addAll(OrderingBugs.reads())
             .addAll(RecoveryBugs.memory())
             .addAll(RecoveryBugs.catchingUp())
+            .addAll(RecoveryBugs.restoring())
             .addAll(OperationBugs.reconfiguration())
             .addAll(OperationBugs.logCuts())
             .addAll(OperationBugs.reads())
