@@ -15,7 +15,7 @@ public final class FalseAnswer {
     private FalseAnswer() {}
 
     /**
-     * Signs a leaf for the batch of an honest reply, or for no batch.
+     * Signs a leaf for the batch of an honest reply, or for a future batch. A client counts both.
      *
      * @param replica the signer's id
      */
@@ -25,6 +25,7 @@ public final class FalseAnswer {
                 .orElseGet(() -> Attestation.newBuilder()
                         .setGroup(genesis.groupId().bytes())
                         .setReplica(replica)
+                        .setSequence(Long.MAX_VALUE)
                         .setChainHead(Digest.ZERO.bytes()));
         return SignedReplies.alone(identity, attestation, leaf);
     }
