@@ -32,11 +32,13 @@ final class DelimitedTable implements TableFormat {
         this.source = source;
         TableLines lines = new TableLines(source.text());
         int characters = 0;
-        while (start.size() < Table.SAMPLE_ROWS && characters < SAMPLE_CHARACTERS_MAX && lines.next()) {
-            start.add(lines.text());
-            characters += lines.text().length();
+        Optional<String> next = lines.next();
+        while (start.size() < Table.SAMPLE_ROWS && characters < SAMPLE_CHARACTERS_MAX && next.isPresent()) {
+            start.add(next.get());
+            characters += next.get().length();
+            next = lines.next();
         }
-        isSampleWhole = !lines.next();
+        isSampleWhole = next.isEmpty();
         layout = TextLayout.of(start, options);
         List<String> names = layout.header().names();
         int marked = 0;
@@ -84,9 +86,7 @@ final class DelimitedTable implements TableFormat {
 
     @Override
     public void scan(Set<Integer> columns, Visitor visitor) throws UsageException, IOException {
-        TableLines lines = new TableLines(source.text());
-        TextRecords records =
-                new TextRecords(() -> lines.next() ? Optional.of(lines.text()) : Optional.empty(), layout.separator());
+        TextRecords records = new TextRecords(new TableLines(source.text()), layout.separator());
         List<String> names = header().names();
         Set<String> needed = Set.copyOf(columns.stream().map(names::get).toList());
         // concatenated files may have their columns in different positions

@@ -91,15 +91,21 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
     }
 
     /** The cells of a line that may be a comment. */
-    private static List<String> names(String line, char separator) {
-        return new TextRecords(Optional::empty, separator)
-                .cells(line.replaceFirst("^[#%]+ +", ""))
+    private static List<String> names(String line, char separator) throws IOException {
+        return reader(List.of(line.replaceFirst("^[#%]+ +", "")), separator)
+                .next()
+                .filter(Fields::isCsv)
+                .map(Fields::cells)
                 .orElse(List.of());
     }
 
-    static List<Fields> records(List<String> lines, char separator) throws IOException {
+    private static TextRecords reader(List<String> lines, char separator) {
         Iterator<String> rest = lines.iterator();
-        TextRecords reader = new TextRecords(() -> Optional.ofNullable(Iterators.getNext(rest, null)), separator);
+        return new TextRecords(() -> Optional.ofNullable(Iterators.getNext(rest, null)), separator);
+    }
+
+    static List<Fields> records(List<String> lines, char separator) throws IOException {
+        TextRecords reader = reader(lines, separator);
         List<Fields> records = new ArrayList<>();
         for (Optional<Fields> next = reader.next(); next.isPresent(); next = reader.next()) {
             next.filter(fields -> fields.isCsv() && fields.width() > 0 && !TextRecords.isComment(fields.text()))
@@ -186,7 +192,7 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
             return isTable ? Optional.of(width) : Optional.empty();
         }
 
-        TextLayout layout() {
+        TextLayout layout() throws IOException {
             List<Fields> above = whole.stream()
                     .limit(PREAMBLE_ROWS_MAX)
                     .takeWhile(fields -> !isRow(fields))
@@ -209,7 +215,7 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
         }
 
         /** The first line of the usual width is a row. The names may stand in a comment, or in a line of another width. */
-        private TextLayout withoutWholeHeader() {
+        private TextLayout withoutWholeHeader() throws IOException {
             Fields first = whole.get(0);
             int index = records.indexOf(first);
             if (index > 0 && isNames(records.get(index - 1).cells())) {

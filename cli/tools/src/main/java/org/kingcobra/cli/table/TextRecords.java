@@ -1,5 +1,12 @@
 package org.kingcobra.cli.table;
 
+import org.apache.commons.csv.CSVException;
+import java.util.Iterator;
+import java.util.Arrays;
+import java.nio.CharBuffer;
+import java.io.Reader;
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import java.io.IOException;
@@ -9,12 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVFormat;
-import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 
 /**
- * Splits lines into records. A quoted cell may span several lines. A quote that never ends spoils only its own line.
- * Empty lines, the annotations of InfluxDB, and the rulers and row counts of SQL shells are skipped.
+ * Has Commons CSV split lines into records. A quoted cell may span several lines. A quote that never ends spoils only
+ * its own line. Empty lines, the annotations of InfluxDB, and the rulers and row counts of SQL shells are skipped.
  */
 final class TextRecords {
     /** As a separator it stands for any run of blanks and tabs. */
@@ -55,20 +61,26 @@ final class TextRecords {
 
     private final Lines lines;
     private final char separator;
-    private final CSVFormat doubledQuotes;
-    private final CSVFormat escapedQuotes;
+    private final Dialect doubledQuotes;
+    private final Dialect escapedQuotes;
+    private final Dialect withoutQuotes;
+
+    /** The lines that were read, and are in no record yet. */
     private final List<String> ahead = new ArrayList<>();
+
     private long line;
 
     TextRecords(Lines lines, char separator) {
         this.lines = lines;
         this.separator = separator;
-        doubledQuotes = CSVFormat.RFC4180
+        CSVFormat format = CSVFormat.RFC4180
                 .builder()
                 .setDelimiter(separator)
                 .setIgnoreSurroundingSpaces(true)
                 .get();
-        escapedQuotes = doubledQuotes.builder().setEscape('\\').get();
+        doubledQuotes = new Dialect(format);
+        escapedQuotes = new Dialect(format.builder().setEscape('\\').get());
+        withoutQuotes = new Dialect(format.builder().setQuote(null).get());
     }
 
     static boolean isComment(String line) {
@@ -83,11 +95,11 @@ final class TextRecords {
 
     Optional<Fields> next() throws IOException {
         while (has(0)) {
-            String text = ahead.remove(0);
-            line++;
+            String text = ahead.get(0);
             if (!text.isEmpty() && !isDecoration(text)) {
                 return Optional.of(record(text));
             }
+            drop(1);
         }
         return Optional.empty();
     }
@@ -99,54 +111,41 @@ final class TextRecords {
         return index < ahead.size();
     }
 
+    private void drop(int count) {
+        ahead.subList(0, count).clear();
+        line += count;
+    }
+
     private Fields record(String text) throws IOException {
-        long first = line;
-        if (text.length() >= TableLines.BYTES_MAX) {
-            return new Fields(first, split(text), false, text);
-        }
-        Optional<List<String>> cells = cells(text);
-        if (cells.isEmpty() && !isComment(text)) {
-            cells = continued(text);
-        }
-        return new Fields(first, cells.orElseGet(() -> split(text)), cells.isPresent(), text);
+        long first = line + 1;
+        Optional<List<String>> cells = text.length() < TableLines.BYTES_MAX ? cells(text) : Optional.empty();
+        return new Fields(first, cells.isPresent() ? cells.get() : unquoted(text), cells.isPresent(), text);
     }
 
-    /** Adds lines until the open quote ends. They stay unread if it does not. */
-    private Optional<List<String>> continued(String start) throws IOException {
-        StringBuilder text = new StringBuilder(start);
-        for (int i = 0; i < CELL_LINES_MAX && text.length() < TableLines.BYTES_MAX && has(i); i++) {
-            text.append('\n').append(ahead.get(i));
-            if (CharMatcher.is('"').countIn(ahead.get(i)) % 2 == 1) {
-                Optional<List<String>> cells = cells(text.toString());
-                if (cells.isPresent()) {
-                    ahead.subList(0, i + 1).clear();
-                    line += i + 1;
-                }
-                return cells;
-            }
+    /** Takes the record that begins with this line. If its quotes do not pair up, it takes nothing. */
+    private Optional<List<String>> cells(String text) throws IOException {
+        if (separator == BLANK && text.indexOf('"') < 0) {
+            return Optional.of(unquoted(text));
         }
-        return Optional.empty();
+        Optional<List<String>> cells = Optional.empty();
+        if (text.contains("\\\"")) { // A backslash may escape a quote, so a quote that stays open proves nothing yet.
+            cells = doubledQuotes.take(1);
+            cells = cells.isPresent() ? cells : escapedQuotes.take(1);
+        }
+        int linesMax = isComment(text) ? 1 : 1 + CELL_LINES_MAX;
+        cells = cells.isPresent() ? cells : doubledQuotes.take(linesMax);
+        return cells.isEmpty() && ahead.stream().anyMatch(read -> read.contains("\\\""))
+                ? escapedQuotes.take(linesMax)
+                : cells;
     }
 
-    /** The cells of a record; empty if its quotes do not pair up. */
-    Optional<List<String>> cells(String text) {
-        if (text.indexOf('"') < 0) {
-            return Optional.of(split(text));
+    /** Takes one line, in which a quote means nothing. */
+    private List<String> unquoted(String text) throws IOException {
+        if (separator != BLANK) {
+            return withoutQuotes.take(1).orElseThrow();
         }
-        return parse(text, doubledQuotes)
-                .or(() -> text.contains("\\\"") ? parse(text, escapedQuotes) : Optional.empty());
-    }
-
-    private static Optional<List<String>> parse(String text, CSVFormat format) {
-        try (CSVParser parser = CSVParser.parse(text, format)) {
-            List<CSVRecord> records = parser.getRecords();
-            return records.size() == 1
-                    ? Optional.of(
-                            records.get(0).stream().map(TextRecords::plain).toList())
-                    : Optional.empty();
-        } catch (IOException | UncheckedIOException e) {
-            return Optional.empty();
-        }
+        drop(1);
+        return BLANKS.splitToList(text);
     }
 
     /** Exports for spreadsheets protect leading zeros as {@code ="007"}. */
@@ -155,17 +154,62 @@ final class TextRecords {
         return (isFormula ? cell.substring(2, cell.length() - 1) : cell).strip();
     }
 
-    private List<String> split(String text) {
-        if (separator == BLANK) {
-            return BLANKS.splitToList(text);
+    /** A parser for one way to quote, and its input. It gets one line at a time, so it reads no further than its record. */
+    private final class Dialect extends Reader {
+        private final CSVFormat format;
+        private Optional<Iterator<CSVRecord>> records = Optional.empty();
+        private CharBuffer rest = CharBuffer.allocate(0);
+        private int linesMax;
+        private int linesGiven;
+        private int charactersGiven;
+
+        Dialect(CSVFormat format) {
+            this.format = format;
         }
-        List<String> cells = new ArrayList<>();
-        int start = 0;
-        for (int end = text.indexOf(separator); end >= 0; end = text.indexOf(separator, start)) {
-            cells.add(text.substring(start, end).strip());
-            start = end + 1;
+
+        /** Takes the next record, if it is well-formed and ends within this many lines. */
+        Optional<List<String>> take(int most) throws IOException {
+            linesMax = most;
+            linesGiven = 0;
+            charactersGiven = 0;
+            if (records.isEmpty()) {
+                rest = CharBuffer.allocate(0);
+                records = Optional.of(format.parse(this).iterator());
+            }
+            try {
+                String[] cells = records.orElseThrow().next().values();
+                if (linesGiven > 1 && charactersGiven > TableLines.BYTES_MAX) {
+                    return Optional.empty(); // Its last line may be truncated.
+                }
+                drop(linesGiven);
+                Arrays.setAll(cells, column -> plain(cells[column]));
+                return Optional.of(List.of(cells));
+            } catch (UncheckedIOException e) {
+                records = Optional.empty();
+                if (e.getCause() instanceof CSVException) {
+                    return Optional.empty();
+                }
+                throw requireNonNull(e.getCause());
+            }
         }
-        cells.add(text.substring(start).strip());
-        return cells;
+
+        @Override
+        public int read(char[] buffer, int offset, int length) throws IOException {
+            if (!rest.hasRemaining()) {
+                if (linesGiven == linesMax || charactersGiven >= TableLines.BYTES_MAX || !has(linesGiven)) {
+                    return -1;
+                }
+                rest = CharBuffer.wrap((ahead.get(linesGiven++) + '\n').toCharArray());
+                charactersGiven += rest.length();
+            }
+            int count = Math.min(length, rest.remaining());
+            rest.get(buffer, offset, count);
+            return count;
+        }
+
+        @Override
+        public void close() {
+            // The lines belong to the caller.
+        }
     }
 }
