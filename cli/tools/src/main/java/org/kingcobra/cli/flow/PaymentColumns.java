@@ -223,6 +223,7 @@ final class PaymentColumns {
     }
 
     private void findParties() throws UsageException {
+        boolean isGuessing = !isGiven(Role.COUNTERPARTY);
         if (!isStatement()) {
             findPayerAndPayee();
         }
@@ -246,7 +247,23 @@ final class PaymentColumns {
                     + " or with --columns counterparty=NAME for the statement of one account."
                     + " If these are not the names, give --header-line");
         }
+        if (isGuessing) {
+            checkCounterparty();
+        }
         guess(Role.ACCOUNT, named(ACCOUNTS));
+    }
+
+    /** A column that is empty, or the same in all rows, is more likely the name of the account or of the kind of payment. */
+    private void checkCounterparty() throws UsageException {
+        int column = get(Role.COUNTERPARTY);
+        List<String> cells = cells(column);
+        if (table.sample(column).size() > 1 && (cells.isEmpty() || (cells.size() > 1 && Set.copyOf(cells).size() == 1))) {
+            List<Integer> candidates = new ArrayList<>(free(other -> table.kind(other) == CellKind.TEXT));
+            candidates.add(column);
+            throw new UsageException("the counterparty is unclear, because " + table.names(List.of(column))
+                    + (cells.isEmpty() ? " is empty" : " always holds " + SafeText.of(cells.get(0)))
+                    + ": give --columns counterparty=NAME, one of " + table.names(candidates));
+        }
     }
 
     private void findPayerAndPayee() throws UsageException {

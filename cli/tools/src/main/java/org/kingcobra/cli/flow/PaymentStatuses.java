@@ -1,5 +1,8 @@
 package org.kingcobra.cli.flow;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multisets;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -118,11 +121,28 @@ final class PaymentStatuses {
         if (open.isPresent()) {
             int column = open.get().column();
             String cell = row.cell(column);
+            refuseIfAllUnknown(open.get());
             throw new UsageException(table.name() + ":" + row.line()
                     + ": it is unclear whether and which way money moved in a row with "
                     + SafeText.of(cell) + ": " + table.whereOption(column, "!=", cell) + " leaves such rows out, and "
                     + table.whereOption(column, "=", "*") + " counts all rows");
         }
         return false;
+    }
+
+    /** A column of codes has no value that is known to mean success. Leaving one code out may then leave only the failures. */
+    private void refuseIfAllUnknown(Rule rule) throws UsageException {
+        List<String> cells = table.sample(rule.column()).stream()
+                .filter(cell -> !NumberText.isMissing(cell))
+                .toList();
+        if (!cells.isEmpty() && cells.stream().noneMatch(rule::knows) && failureColumns().contains(rule.column())) {
+            Set<String> values =
+                    Multisets.copyHighestCountFirst(ImmutableMultiset.copyOf(cells)).elementSet();
+            throw new UsageException("it is unclear in which rows money moved, because "
+                    + table.names(List.of(rule.column())) + " holds " + Table.quoted(values)
+                    + ": choose the value of completed payments, as with "
+                    + table.whereOption(rule.column(), "=", values.iterator().next()) + ", or count all rows with "
+                    + table.whereOption(rule.column(), "=", "*"));
+        }
     }
 }

@@ -37,6 +37,9 @@ final class PaymentTable {
     /** The party whose statement it is, where the file does not name it. */
     static final String OWN_ACCOUNT = "this account";
 
+    /** The counterparty of a statement's rows that name none, such as interest and fees. */
+    static final String UNNAMED = "unnamed party";
+
     private static final int CURRENCIES_KEPT = 8;
     private static final Set<String> NO_PARTY =
             Set.of("", "NULL", "null", "\\N", "NaN", "nan", "<NA>", "N/A", "NA", "None");
@@ -108,6 +111,7 @@ final class PaymentTable {
     private long rows;
     private long failed;
     private long balances;
+    private long unnamed;
 
     private final char mark;
     private final Tally tally;
@@ -183,6 +187,7 @@ final class PaymentTable {
             }
         }
         if (hasMoney) {
+            unnamed += isUnnamed(row) ? 1 : 0;
             for (int column : columns.all(Role.CURRENCY)) {
                 keep(currencies.computeIfAbsent(column, unused -> new LinkedHashSet<>()), row.cell(column));
             }
@@ -201,6 +206,15 @@ final class PaymentTable {
             accounts.add(row.cell(columns.get(Role.ACCOUNT)));
             counterparties.add(row.cell(columns.get(Role.COUNTERPARTY)));
         }
+    }
+
+    /** A row without a time may be a total, and so may one that names a balance. Both stay malformed. */
+    private boolean isUnnamed(TableRow row) {
+        return columns.isStatement()
+                && NO_PARTY.contains(row.cell(columns.get(Role.COUNTERPARTY)))
+                && times.isPresent()
+                && row.joined(columns.all(Role.TIME)).matches(".*\\d.*")
+                && row.cells().stream().noneMatch(cell -> BALANCE.matcher(cell).matches());
     }
 
     /** Some statements list their first and last balance among the payments. */
@@ -333,6 +347,10 @@ final class PaymentTable {
                 + (failed > 0
                         ? "; failed payments left out by " + table.names(statuses.failureColumns()) + ": " + failed
                         : "")
+                + (unnamed > 0
+                        ? "; rows without a counterparty, counted as `" + UNNAMED + "`: " + unnamed
+                                + " (--columns counterparty=NAME takes another column)"
+                        : "")
                 + (balances > 0 ? "; balances left out: " + balances : "")
                 + (tally.zeros > 0 ? "; rows of amount 0 left out: " + tally.zeros : "");
     }
@@ -380,7 +398,7 @@ final class PaymentTable {
         String from = isStatement && !columns.has(Role.ACCOUNT)
                 ? OWN_ACCOUNT
                 : party(row, isStatement ? Role.ACCOUNT : Role.PAYER);
-        String to = party(row, isStatement ? Role.COUNTERPARTY : Role.PAYEE);
+        String to = isUnnamed(row) ? UNNAMED : party(row, isStatement ? Role.COUNTERPARTY : Role.PAYEE);
         long payments = exported(row, "payments").isEmpty() ? 1 : whole(row, "payments");
         checkArgument(payments >= 1, "expected at least 1 payment");
         Optional<PaymentRow.Trace> trace = exported(row, "coin").isEmpty()

@@ -1,5 +1,9 @@
 package org.kingcobra.cli.fuse;
 
+import org.kingcobra.cli.table.NumberText;
+import java.util.stream.Collectors;
+import com.google.common.collect.Range;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -165,6 +169,9 @@ final class ColumnGuess {
                 throw new UsageException("there is only one sensor, with values in " + table.names(columns)
                         + ": merge the files of several sensors");
             }
+            if (wanted.isEmpty()) {
+                checkOneQuantity(columns);
+            }
             return new ReadingColumns(round, sensor, columns, false);
         }
         if (wanted.size() > 1) {
@@ -195,6 +202,49 @@ final class ColumnGuess {
             throw missing("--value-column", "each sensor, since the columns have different units", numbers);
         }
         return byUnit.values().stream().findFirst().orElse(numbers);
+    }
+
+    /**
+     * All numeric columns were taken for sensors of one quantity. That is refused if their names form groups, such as
+     * S1_Temp, S2_Temp, S1_Sound and S2_Sound, whose usual values lie further apart than they vary.
+     */
+    private void checkOneQuantity(List<Integer> columns) throws UsageException {
+        Map<String, List<Integer>> byStem = new LinkedHashMap<>();
+        columns.forEach(column -> byStem.computeIfAbsent(
+                        table.header().get(column).replaceAll("\\d", ""), unused -> new ArrayList<>())
+                .add(column));
+        List<List<Integer>> groups =
+                byStem.values().stream().filter(group -> group.size() > 1).toList();
+        List<Range<Double>> ranges =
+                groups.stream().flatMap(group -> usualRange(group).stream()).toList();
+        for (Range<Double> low : ranges) {
+            for (Range<Double> high : ranges) {
+                if (high.lowerEndpoint() - low.upperEndpoint() > Math.max(width(low), width(high))) {
+                    throw new UsageException("the columns seem to measure different quantities: "
+                            + groups.stream().map(table::names).collect(Collectors.joining("; "))
+                            + ". Give --value-column NAME for each sensor of one quantity");
+                }
+            }
+        }
+    }
+
+    /** The first readings of these columns, without the lowest and the highest tenth; empty if there are none. */
+    private Optional<Range<Double>> usualRange(List<Integer> columns) {
+        double[] values = columns.stream()
+                .map(table::sample)
+                .flatMap(cells -> NumberText.of(cells).stream()
+                        .flatMap(format -> cells.stream().flatMap(cell -> format.parse(cell).stream())))
+                .mapToDouble(BigDecimal::doubleValue)
+                .sorted()
+                .toArray();
+        int tenth = values.length / 10;
+        return values.length == 0
+                ? Optional.empty()
+                : Optional.of(Range.closed(values[tenth], values[values.length - 1 - tenth]));
+    }
+
+    private static double width(Range<Double> range) {
+        return range.upperEndpoint() - range.lowerEndpoint();
     }
 
     /** Whether the column has the same value in every row, as a quantity's name or a location has. */

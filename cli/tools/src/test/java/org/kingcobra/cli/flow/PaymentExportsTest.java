@@ -48,6 +48,42 @@ class PaymentExportsTest {
     }
 
     @Test
+    void aStatementsRowsWithoutACounterpartyCountUnlessTheyMayBeTotals() throws IOException {
+        String file = """
+                Date,Amount,Counterparty,Name
+                2025-03-01,-12,,Bakery
+                2025-03-02,-700,XX01,Landlord
+                2025-03-03,-30,,
+                2025-03-04,1000,XX02,Firm
+                """;
+        assertEquals("XX02>this account:1000 this account>XX01:700 this account>unnamed party:42", edges(file));
+        assertTrue(flow(file).err().contains("counted as `unnamed party`: 2"));
+        for (String total : List.of(",258,,Total\n", "2025-03-04,258,,Closing balance\n")) {
+            assertEquals(ExitCode.FOUND_WRONG, flow(file + total).status());
+        }
+    }
+
+    @Test
+    void aGuessedCounterpartyThatNeverChangesOrIsEmptyIsRefused() throws IOException {
+        String file = """
+                Description;Date;Description 1;Debit;Credit
+                Private account;2025-03-01;Bakery;10;
+                Private account;2025-03-02;Firm;;240
+                """;
+        assertRefused(file, "--columns counterparty=NAME, one of `Description 1`");
+        assertRefused(file.replace("Private account", ""), "`Description` is empty");
+        assertEquals(
+                "Firm>this account:240 this account>Bakery:10", edges(file, "--columns", "counterparty=Description 1"));
+    }
+
+    @Test
+    void aColumnOfStatusCodesIsRefusedWithAnOptionThatChoosesOne() throws IOException {
+        String file = "from,to,value,status\nc,a,7,0\na,b,100,1\nb,c,50,1\n";
+        assertRefused(file, "as with --where status=1");
+        assertEquals("a>b:100 b>c:50", edges(file, "--where", "status=1"));
+    }
+
+    @Test
     void equalAccountNumbersInTwoBanksAreTwoParties() throws IOException {
         assertEquals("9@1>9@2:5", edges("From Bank,Account,To Bank,Account,Amount\n1,9,2,9,5\n"));
     }

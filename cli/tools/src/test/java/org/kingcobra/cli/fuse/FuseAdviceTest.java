@@ -34,6 +34,15 @@ class FuseAdviceTest {
     }
 
     @Test
+    void groupsOfColumnsWithOtherNamesAndValuesAreNotFusedTogether() throws IOException {
+        String header = "round,S1_Temp,S2_Temp,S1_Sound,S2_Sound\n";
+        Path file = Files.writeString(folder.resolve("wide.csv"), header + "1,25,24,0.1,0.5\n2,26,25,0.2,0.4\n");
+        assertTrue(fuse(file, "1", "30").err().contains("`S1_Temp`, `S2_Temp`; `S1_Sound`, `S2_Sound`. Give --value"));
+        Files.writeString(file, header + "1,25,24,25,24\n2,26,25,26,27\n");
+        assertEquals(0, fuse(file, "1", "30").status());
+    }
+
+    @Test
     void theAdviceGivesTheSmallestHalfWidthThatFusesNineOfTenRounds() throws IOException {
         Path file = rooms();
         // four of five intervals have to meet: the rooms are 3 steps apart, in the ninth round 2.7 degrees
