@@ -1,5 +1,6 @@
 package org.kingcobra.advice;
 
+import java.util.OptionalLong;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import org.kingcobra.advice.SeedFlow.Edge;
  * The merit of members who cite each other, as one reader sees it from the reader's own seeds. docs/explanation/advice.md explains the method.
  *
  * <ol>
- *   <li>A citation's capacity is its absolute rating, halved for each full 30 days of its age.
+ *   <li>A citation's capacity is its absolute rating, halved for each full half-life of its age, which is 30 days by default.
  *   <li>A member's citations are scaled down until their sum fits the member's voice, which follows from PageRank around the seeds.
  *   <li>Trust is the maximum flow from the seeds over positive citations. Blame is the same with one negative last citation.
  *   <li>Merit is (trust + 1) / (trust + blame + 2). The two minimum cuts explain it.
@@ -33,7 +34,7 @@ public final class Merit<M> {
     /** Ratings range from minus this to plus this. */
     public static final int RATING_MAX = 10;
 
-    /** A citation loses half of its capacity after each 30 days. */
+    /** By default a citation loses half of its capacity after each 30 days. */
     public static final long HALF_LIFE_MILLIS = 30L * 24 * 60 * 60 * 1_000;
 
     private static final long POINT = 1L << 32;
@@ -42,14 +43,15 @@ public final class Merit<M> {
     private static final long WALKERS = 1L << 56;
     private static final int RING_PRAISE_MIN = 10;
     private static final int RING_PRAISE_PER_TRUST = 20;
+    private static final int FADED_DIVISOR = 100;
 
     /**
      * One member's opinion of another. It replaces earlier citations of the same pair, so a rating of 0 withdraws them.
      *
-     * @param rating from -10 to 10; the constructor throws an {@link IllegalArgumentException} for another
+     * @param rating from -10 to 10, with any fraction; the constructor throws an {@link IllegalArgumentException} for another
      * @param timeMillis since 1970
      */
-    public record Citation<M>(M from, M to, int rating, long timeMillis) {
+    public record Citation<M>(M from, M to, double rating, long timeMillis) {
         /**
          * Checks the values.
          *
@@ -100,8 +102,11 @@ public final class Merit<M> {
 
     private final boolean[] isSeed;
     private final long[] praise;
+    private final long halfLifeMillis;
+    private final OptionalLong fadedAgeMillis;
 
-    private Merit(Collection<Citation<M>> given, Collection<M> seeds, long nowMillis) {
+    private Merit(Collection<Citation<M>> given, Collection<M> seeds, long nowMillis, long halfLifeMillis) {
+        this.halfLifeMillis = halfLifeMillis;
         seeds.forEach(this::register);
         int seedCount = indexes.size();
         Map<List<M>, Citation<M>> newest = new LinkedHashMap<>();
@@ -132,6 +137,18 @@ public final class Merit<M> {
         praise = new long[members.size()];
         positive.forEach(edge -> praise[edge.to()] += edge.capacity());
         edges = withinVoices(faded, voices(positive, seedCount));
+        fadedAgeMillis = ageIfFaded(newest.values(), nowMillis);
+    }
+
+    private OptionalLong ageIfFaded(Collection<Citation<M>> all, long nowMillis) {
+        List<Citation<M>> ofSeeds = all.stream()
+                .filter(citation -> isSeed[indexOf(citation.from)] && citation.rating > 0)
+                .toList();
+        long given = ofSeeds.stream().mapToLong(Merit::units).sum();
+        long left = ofSeeds.stream().mapToLong(old -> faded(old, nowMillis)).sum();
+        return left < given / FADED_DIVISOR
+                ? ofSeeds.stream().mapToLong(old -> nowMillis - old.timeMillis).max()
+                : OptionalLong.empty();
     }
 
     /**
@@ -144,8 +161,28 @@ public final class Merit<M> {
      * @throws IllegalArgumentException if there is no seed
      */
     public static <M> Merit<M> of(Collection<Citation<M>> citations, Collection<M> seeds, long nowMillis) {
+        return of(citations, seeds, nowMillis, HALF_LIFE_MILLIS);
+    }
+
+    /**
+     * As {@link #of(Collection, Collection, long)}, with another half-life.
+     *
+     * @param halfLifeMillis with {@link Long#MAX_VALUE} nothing fades
+     * @throws IllegalArgumentException if there is no seed, or the half-life is not positive
+     */
+    public static <M> Merit<M> of(
+            Collection<Citation<M>> citations, Collection<M> seeds, long nowMillis, long halfLifeMillis) {
         checkArgument(!seeds.isEmpty(), "expected at least one seed: name a member whom you trust");
-        return new Merit<>(citations, seeds, nowMillis);
+        checkArgument(halfLifeMillis > 0, "expected a half-life of at least 1 ms, got %s", halfLifeMillis);
+        return new Merit<>(citations, seeds, nowMillis, halfLifeMillis);
+    }
+
+    /**
+     * The age of the seeds' oldest positive citation, if those citations together keep less than a hundredth of their
+     * capacity. All merits are then close to 1/2, and a half-life above this age brings them back. Otherwise it is empty.
+     */
+    public OptionalLong fadedAgeMillis() {
+        return fadedAgeMillis;
     }
 
     /** The seeds, then all other members of the citations, in the order of their first appearance. */
@@ -254,9 +291,13 @@ public final class Merit<M> {
         return sums;
     }
 
-    private static long faded(Citation<?> citation, long nowMillis) {
-        long halvings = Long.divideUnsigned(nowMillis - citation.timeMillis, HALF_LIFE_MILLIS);
-        return (Math.abs(citation.rating) * POINT) >> Math.min(halvings, Long.SIZE - 1);
+    private long faded(Citation<?> citation, long nowMillis) {
+        long halvings = Long.divideUnsigned(nowMillis - citation.timeMillis, halfLifeMillis);
+        return units(citation) >> Math.min(halvings, Long.SIZE - 1);
+    }
+
+    private static long units(Citation<?> citation) {
+        return Math.round(Math.abs(citation.rating) * POINT);
     }
 
     private static double points(long units) {

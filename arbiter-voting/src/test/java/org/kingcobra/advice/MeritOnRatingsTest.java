@@ -75,9 +75,9 @@ class MeritOnRatingsTest {
     @ValueSource(booleans = {true, false})
     void aHundredKeysBehindOneCitationReverseTheSumAndHardlyMoveMerit(boolean isOneRatingEnough) {
         List<String> keys = keys(100);
-        Map<String, Integer> targets = later.stream()
+        Map<String, Double> targets = later.stream()
                 .collect(
-                        Collectors.toMap(Citation::to, Citation::rating, isOneRatingEnough ? Math::min : Integer::sum));
+                        Collectors.toMap(Citation::to, Citation::rating, isOneRatingEnough ? Math::min : Double::sum));
         known.add(new Citation<>(SEEDS.get(0), keys.get(0), 10, nowMillis));
         for (String key : keys) {
             keys.stream()

@@ -1,5 +1,8 @@
 package org.kingcobra.cli.merit;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -45,14 +48,16 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "The table has the columns rater,ratee,rating,time. A rating is a whole number from -10 to 10.",
-            "The newest rating of a pair counts, and it loses half of its weight after each 30 days.",
+            "The table has the columns rater,ratee,rating,time. A rating is a number from -10 to 10.",
+            "The newest rating of a pair counts, and it loses half of its weight after each full half-life.",
             "Merit is (trust + 1) / (trust + blame + 2), so 0.5 means that the seeds know nothing. See docs/explanation/advice.md.",
             "",
             "Exit status: 0, 1 after a malformed line, 2 for wrong usage."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class MeritCommand implements Callable<Integer> {
+    private static final Pattern SPAN = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)([smhd])");
+
     @Spec
     private CommandSpec spec;
 
@@ -87,6 +92,12 @@ public final class MeritCommand implements Callable<Integer> {
     private Optional<String> at = Optional.empty();
 
     @Option(
+            names = "--half-life",
+            paramLabel = "TIME",
+            description = "after how long a rating has half of its weight, such as 12h, 1.5d or 365d; or never (default: 30d)")
+    private Optional<String> halfLife = Optional.empty();
+
+    @Option(
             names = "--top",
             paramLabel = "N",
             defaultValue = "10",
@@ -111,17 +122,42 @@ public final class MeritCommand implements Callable<Integer> {
             throw new UsageException(
                     "exactly one source is needed: give either --ratings FILE, or --config FILE without --at");
         }
+        long halfLifeMillis = halfLifeMillis();
         if (config.isPresent()) {
-            print(report(citationsOf(config.get()), Optional.of(Instant.now())));
+            print(report(citationsOf(config.get()), Optional.of(Instant.now()), halfLifeMillis));
             return ExitCode.OK;
         }
         try (Table table = Table.open(ratings.orElseThrow(), tableOptions)) {
             RatingsTable file = new RatingsTable(table, columns);
             say("read as: " + file.description());
             List<Citation<String>> citations = file.read(this::say);
-            print(report(citations, time(file, citations)));
+            print(report(citations, time(file, citations), halfLifeMillis));
             return file.isMalformed() ? ExitCode.FOUND_WRONG : ExitCode.OK;
         }
+    }
+
+    private long halfLifeMillis() throws UsageException {
+        if (halfLife.isEmpty() || halfLife.get().equals("never")) {
+            return halfLife.isEmpty() ? Merit.HALF_LIFE_MILLIS : Long.MAX_VALUE;
+        }
+        Matcher span = SPAN.matcher(halfLife.get());
+        long millis = span.matches()
+                ? Math.round(Double.parseDouble(span.group(1)) * unit(span.group(2)).toMillis(1))
+                : 0;
+        if (millis == 0) {
+            throw new UsageException("invalid --half-life: expected a time such as 12h or 30d, or never, got "
+                    + SafeText.of(halfLife.get()));
+        }
+        return millis;
+    }
+
+    private static TimeUnit unit(String symbol) {
+        return switch (symbol) {
+            case "s" -> TimeUnit.SECONDS;
+            case "m" -> TimeUnit.MINUTES;
+            case "h" -> TimeUnit.HOURS;
+            default -> TimeUnit.DAYS;
+        };
     }
 
     /** Keys go by their names in the configuration, or else by their 64 hexadecimal digits. */
@@ -152,8 +188,8 @@ public final class MeritCommand implements Callable<Integer> {
     }
 
     private Optional<Instant> time(RatingsTable file, List<Citation<String>> citations) throws UsageException {
-        if (at.isPresent() && !file.hasTimes()) {
-            throw new UsageException("--at needs a table with times: name their column with --time-column");
+        if ((at.isPresent() || halfLife.isPresent()) && !file.hasTimes()) {
+            throw new UsageException((at.isPresent() ? "--at" : "--half-life") + " needs a table with times: name their column with --time-column");
         }
         if (at.isPresent()) {
             return Optional.of(Instant.ofEpochMilli(file.millis(at.get())));
@@ -165,7 +201,7 @@ public final class MeritCommand implements Callable<Integer> {
                 .map(Instant::ofEpochMilli);
     }
 
-    private MeritReport report(List<Citation<String>> citations, Optional<Instant> time) throws UsageException {
+    private MeritReport report(List<Citation<String>> citations, Optional<Instant> time, long halfLifeMillis) throws UsageException {
         Set<String> named = citations.stream()
                 .flatMap(citation -> Stream.of(citation.from(), citation.to()))
                 .collect(Collectors.toSet());
@@ -176,7 +212,11 @@ public final class MeritCommand implements Callable<Integer> {
             throw new UsageException("no rating names " + Table.quoted(unknown) + "; write them as the table does");
         }
         Merit<String> merit =
-                Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L));
+                Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L), halfLifeMillis);
+        merit.fadedAgeMillis()
+                .ifPresent(age -> say("all merit has faded, because the seeds' ratings keep less than 1 % of their weight:"
+                        + " give a longer half-life, such as --half-life " + (TimeUnit.MILLISECONDS.toDays(age) + 1)
+                        + "d or --half-life never"));
         if (!merit.silentSeeds().isEmpty()) {
             say("no trust flows from " + Table.quoted(merit.silentSeeds())
                     + ": no positive rating of theirs counts at that time");

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.merit;
 
+import java.math.BigDecimal;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
@@ -75,13 +76,17 @@ record MeritReport(
             Citation<String> citation = bottleneck.citation();
             line(
                     out,
-                    "%10.3f  %s gave %s %+d%s",
+                    "%10.3f  %s gave %s %s%s",
                     bottleneck.capacity(),
                     SafeText.line(citation.from()),
                     SafeText.line(citation.to()),
-                    citation.rating(),
+                    (citation.rating() > 0 ? "+" : "") + rating(citation),
                     at.isPresent() ? " at " + Instant.ofEpochMilli(citation.timeMillis()) : "");
         }
+    }
+
+    private static String rating(Citation<String> citation) {
+        return BigDecimal.valueOf(citation.rating()).stripTrailingZeros().toPlainString();
     }
 
     private String viewpoint() {
@@ -138,7 +143,8 @@ record MeritReport(
             json.writeStartObject();
             json.writeStringField("from", citation.from());
             json.writeStringField("to", citation.to());
-            json.writeNumberField("rating", citation.rating());
+            json.writeFieldName("rating");
+            json.writeNumber(rating(citation));
             if (at.isPresent()) {
                 json.writeStringField(
                         "time", Instant.ofEpochMilli(citation.timeMillis()).toString());

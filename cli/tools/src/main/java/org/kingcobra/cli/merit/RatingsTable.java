@@ -146,12 +146,11 @@ final class RatingsTable {
         if (row.cell(rater).isEmpty() || row.cell(ratee).isEmpty()) {
             throw new UsageException("expected a rater and a ratee, got an empty cell");
         }
-        int points = numbers.parse(row.cell(rating))
-                .filter(number -> number.abs().compareTo(BigDecimal.valueOf(Merit.RATING_MAX)) <= 0
-                        && number.stripTrailingZeros().scale() <= 0)
-                .orElseThrow(() -> new UsageException(
-                        "expected a whole rating from -10 to 10, got " + SafeText.of(row.cell(rating))))
-                .intValueExact();
+        double points = numbers.parse(row.cell(rating))
+                .filter(number -> number.abs().compareTo(BigDecimal.valueOf(Merit.RATING_MAX)) <= 0)
+                .orElseThrow(() ->
+                        new UsageException("expected a rating from -10 to 10, got " + SafeText.of(row.cell(rating))))
+                .doubleValue();
         return new Citation<>(
                 row.cell(rater), row.cell(ratee), points, time.isPresent() ? millis(row.cell(time.get())) : 0);
     }

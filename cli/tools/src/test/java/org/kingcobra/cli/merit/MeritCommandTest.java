@@ -68,12 +68,37 @@ class MeritCommandTest {
     }
 
     @Test
+    void aRatingMayBeAFraction() throws IOException {
+        CommandRun run = merit(file("rater,ratee,rating\na,b,0.5\n"), "a", "--explain", "b");
+        assertEquals(ExitCode.OK, run.status(), run.err());
+        assertTrue(run.out().contains("merit 0.600") && run.out().contains("a gave b +0.5"), run.out());
+    }
+
+    @Test
+    void fadedMeritIsReportedWithAHalfLifeThatBringsItBack() throws IOException {
+        Path file = file("rater,ratee,rating,time\nann,bob,10,2024-01-10\ncy,dan,1,2025-06-01\n");
+        String advice = merit(file, "ann").err();
+        assertTrue(advice.contains("all merit has faded") && advice.contains("--half-life 509d"), advice);
+        for (String halfLife : List.of("509d", "never")) {
+            CommandRun run = merit(file, "ann", "--explain", "bob", "--half-life", halfLife);
+            assertTrue(run.out().contains("merit 0.917") && !run.err().contains("faded"), run::toString);
+        }
+        assertTrue(merit(file, "ann", "--explain", "bob", "--half-life", "253.5d")
+                .out()
+                .contains("Trust is 2.500"));
+        assertEquals(ExitCode.USAGE, merit(file, "ann", "--half-life", "0d").status());
+        assertTrue(merit(file("rater,ratee,rating\na,b,1\n"), "a", "--half-life", "1d")
+                .err()
+                .contains("--time-column"));
+    }
+
+    @Test
     void aMalformedLineIsReportedAndLeftOut() throws IOException {
         CommandRun run =
-                merit(file("rater,ratee,rating,time\na,b,2,1\na,c,11,2\na,d,1.5,3\na,e,1,soon\na,,1,4\n"), "a");
+                merit(file("rater,ratee,rating,time\na,b,2,1\na,c,11,2\na,d,good,3\na,e,1,soon\na,,1,4\n"), "a");
         assertEquals(ExitCode.FOUND_WRONG, run.status());
         assertTrue(run.out().startsWith("2 members"), run.out());
-        assertTrue(run.err().contains("line 3 is left out: expected a whole rating from -10 to 10, got \"11\""));
+        assertTrue(run.err().contains("line 3 is left out: expected a rating from -10 to 10, got \"11\""));
         assertEquals(
                 4, run.err().lines().filter(line -> line.contains("left out")).count());
     }
