@@ -1,6 +1,5 @@
 package org.kingcobra.advice;
 
-import java.util.OptionalLong;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.advice.SeedFlow.Edge;

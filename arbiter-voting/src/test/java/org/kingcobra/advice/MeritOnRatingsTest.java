@@ -76,8 +76,7 @@ class MeritOnRatingsTest {
     void aHundredKeysBehindOneCitationReverseTheSumAndHardlyMoveMerit(boolean isOneRatingEnough) {
         List<String> keys = keys(100);
         Map<String, Double> targets = later.stream()
-                .collect(
-                        Collectors.toMap(Citation::to, Citation::rating, isOneRatingEnough ? Math::min : Double::sum));
+                .collect(Collectors.toMap(Citation::to, Citation::rating, isOneRatingEnough ? Math::min : Double::sum));
         known.add(new Citation<>(SEEDS.get(0), keys.get(0), 10, nowMillis));
         for (String key : keys) {
             keys.stream()

@@ -257,7 +257,8 @@ final class PaymentColumns {
     private void checkCounterparty() throws UsageException {
         int column = get(Role.COUNTERPARTY);
         List<String> cells = cells(column);
-        if (table.sample(column).size() > 1 && (cells.isEmpty() || (cells.size() > 1 && Set.copyOf(cells).size() == 1))) {
+        if (table.sample(column).size() > 1
+                && (cells.isEmpty() || (cells.size() > 1 && Set.copyOf(cells).size() == 1))) {
             List<Integer> candidates = new ArrayList<>(free(other -> table.kind(other) == CellKind.TEXT));
             candidates.add(column);
             throw new UsageException("the counterparty is unclear, because " + table.names(List.of(column))

@@ -2,10 +2,10 @@ package org.kingcobra.cli.flow;
 
 import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Multisets;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
@@ -135,9 +135,11 @@ final class PaymentStatuses {
         List<String> cells = table.sample(rule.column()).stream()
                 .filter(cell -> !NumberText.isMissing(cell))
                 .toList();
-        if (!cells.isEmpty() && cells.stream().noneMatch(rule::knows) && failureColumns().contains(rule.column())) {
-            Set<String> values =
-                    Multisets.copyHighestCountFirst(ImmutableMultiset.copyOf(cells)).elementSet();
+        if (!cells.isEmpty()
+                && cells.stream().noneMatch(rule::knows)
+                && failureColumns().contains(rule.column())) {
+            Set<String> values = Multisets.copyHighestCountFirst(ImmutableMultiset.copyOf(cells))
+                    .elementSet();
             throw new UsageException("it is unclear in which rows money moved, because "
                     + table.names(List.of(rule.column())) + " holds " + Table.quoted(values)
                     + ": choose the value of completed payments, as with "

@@ -1,7 +1,5 @@
 package org.kingcobra.cli.fuse;
 
-import org.kingcobra.cli.table.NumberText;
-import java.util.stream.Collectors;
 import com.google.common.collect.Range;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -11,9 +9,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.CellKind;
+import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;
 
 /** Finds the columns of a table: by the user's options, else by usual names, else by their contents. */

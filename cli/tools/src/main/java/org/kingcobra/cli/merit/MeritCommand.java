@@ -1,8 +1,5 @@
 package org.kingcobra.cli.merit;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -13,7 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
@@ -94,7 +94,8 @@ public final class MeritCommand implements Callable<Integer> {
     @Option(
             names = "--half-life",
             paramLabel = "TIME",
-            description = "after how long a rating has half of its weight, such as 12h, 1.5d or 365d; or never (default: 30d)")
+            description =
+                    "after how long a rating has half of its weight, such as 12h, 1.5d or 365d; or never (default: 30d)")
     private Optional<String> halfLife = Optional.empty();
 
     @Option(
@@ -142,7 +143,8 @@ public final class MeritCommand implements Callable<Integer> {
         }
         Matcher span = SPAN.matcher(halfLife.get());
         long millis = span.matches()
-                ? Math.round(Double.parseDouble(span.group(1)) * unit(span.group(2)).toMillis(1))
+                ? Math.round(
+                        Double.parseDouble(span.group(1)) * unit(span.group(2)).toMillis(1))
                 : 0;
         if (millis == 0) {
             throw new UsageException("invalid --half-life: expected a time such as 12h or 30d, or never, got "
@@ -189,7 +191,8 @@ public final class MeritCommand implements Callable<Integer> {
 
     private Optional<Instant> time(RatingsTable file, List<Citation<String>> citations) throws UsageException {
         if ((at.isPresent() || halfLife.isPresent()) && !file.hasTimes()) {
-            throw new UsageException((at.isPresent() ? "--at" : "--half-life") + " needs a table with times: name their column with --time-column");
+            throw new UsageException((at.isPresent() ? "--at" : "--half-life")
+                    + " needs a table with times: name their column with --time-column");
         }
         if (at.isPresent()) {
             return Optional.of(Instant.ofEpochMilli(file.millis(at.get())));
@@ -201,7 +204,8 @@ public final class MeritCommand implements Callable<Integer> {
                 .map(Instant::ofEpochMilli);
     }
 
-    private MeritReport report(List<Citation<String>> citations, Optional<Instant> time, long halfLifeMillis) throws UsageException {
+    private MeritReport report(List<Citation<String>> citations, Optional<Instant> time, long halfLifeMillis)
+            throws UsageException {
         Set<String> named = citations.stream()
                 .flatMap(citation -> Stream.of(citation.from(), citation.to()))
                 .collect(Collectors.toSet());
@@ -214,9 +218,11 @@ public final class MeritCommand implements Callable<Integer> {
         Merit<String> merit =
                 Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L), halfLifeMillis);
         merit.fadedAgeMillis()
-                .ifPresent(age -> say("all merit has faded, because the seeds' ratings keep less than 1 % of their weight:"
-                        + " give a longer half-life, such as --half-life " + (TimeUnit.MILLISECONDS.toDays(age) + 1)
-                        + "d or --half-life never"));
+                .ifPresent(
+                        age -> say("all merit has faded, because the seeds' ratings keep less than 1 % of their weight:"
+                                + " give a longer half-life, such as --half-life "
+                                + (TimeUnit.MILLISECONDS.toDays(age) + 1)
+                                + "d or --half-life never"));
         if (!merit.silentSeeds().isEmpty()) {
             say("no trust flows from " + Table.quoted(merit.silentSeeds())
                     + ": no positive rating of theirs counts at that time");
