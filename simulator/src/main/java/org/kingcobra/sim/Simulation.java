@@ -4,6 +4,7 @@ import java.util.List;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.internal.core.CoreRun;
 import org.kingcobra.sim.internal.group.FaultFreeRuns;
 import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
@@ -50,7 +51,9 @@ public final class Simulation {
      * @throws IllegalArgumentException if no workload has this name
      */
     public static Scenario generate(long seed, int replicas, String workloadName) {
-        return generate(seed, replicas, Workloads.named(workloadName));
+        return workloadName.equals(CoreRun.WORKLOAD)
+                ? CoreRun.scenario(seed, replicas)
+                : generate(seed, replicas, Workloads.named(workloadName));
     }
 
     /** As {@link #generate(long, int)}, for a workload of the caller's own. */
@@ -119,7 +122,14 @@ public final class Simulation {
      * @throws IllegalArgumentException if no workload has this name
      */
     public static SimReport run(Scenario scenario) {
-        return run(scenario, Workloads.named(scenario.workload()));
+        return run(scenario, event -> {});
+    }
+
+    /** As {@link #run(Scenario)}, and passes each event to an observer. The workload {@code core} has no events. */
+    public static SimReport run(Scenario scenario, Observer observer) {
+        return scenario.workload().equals(CoreRun.WORKLOAD)
+                ? new CoreRun(scenario).run()
+                : run(scenario, Workloads.named(scenario.workload()), observer);
     }
 
     /** Runs a scenario with a workload of the caller's own, resized to the scenario's load. */

@@ -3,8 +3,6 @@ package org.kingcobra.cli.sim;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.workload.Workload;
-import org.kingcobra.sim.workload.Workloads;
 
 /** A replay string as a user typed it. */
 final class ReplayString {
@@ -12,9 +10,9 @@ final class ReplayString {
 
     static Scenario parse(String text) throws UsageException {
         Scenario scenario = scenario(text);
-        if (!Workloads.isKnown(scenario.workload())) {
+        if (!Schedules.WORKLOADS.contains(scenario.workload())) {
             throw new UsageException(SafeText.of(text) + " belongs to a test, as its workload is none of "
-                    + Workloads.names() + ": replay it there, with @SimTest(replay = \"...\")");
+                    + Schedules.WORKLOADS + ": replay it there, with @SimTest(replay = \"...\")");
         }
         return scenario;
     }
@@ -26,9 +24,5 @@ final class ReplayString {
             throw new UsageException(
                     SafeText.of(text) + " is not a replay string: " + SafeText.line(String.valueOf(e.getMessage())));
         }
-    }
-
-    static Workload workload(Scenario scenario) {
-        return Workloads.named(scenario.workload());
     }
 }

@@ -4,13 +4,22 @@ import com.google.common.collect.ImmutableSortedMap;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Status;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.internal.core.CoreRun;
+import org.kingcobra.sim.internal.model.CoreRefusal;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
@@ -25,6 +34,9 @@ final class RunStatistics {
     private final TreeMap<Long, Long> faultsBySchedule = new TreeMap<>();
     private final TreeMap<Long, Long> timeoutsToEnd = new TreeMap<>();
     private final TreeMap<Long, SimReport> violating = new TreeMap<>();
+    private final Set<String> refusals = new TreeSet<>();
+    private long coreSchedules;
+    private long coreCommands;
     private long schedules;
     private long virtualMicros;
     private long events;
@@ -32,6 +44,20 @@ final class RunStatistics {
     private long pipelined;
 
     synchronized void add(long number, SimReport report) {
+        refusals.addAll(report.marks().refusals());
+        if (!report.isClean()) {
+            violating.put(number, report);
+        }
+        if (report.scenario().workload().equals(CoreRun.WORKLOAD)) {
+            coreSchedules++;
+            coreCommands += report.events();
+        } else {
+            addWithNetwork(report);
+        }
+    }
+
+    /** All shares and medians are of these schedules. */
+    private void addWithNetwork(SimReport report) {
         schedules++;
         virtualMicros += report.virtualMicros();
         events += report.events();
@@ -46,9 +72,6 @@ final class RunStatistics {
         timeoutsToEnd.merge(healing / scenario.settings().leaderTimeoutMicros(), 1L, Math::addExact);
         withByzantine += byzantine(scenario) >= scenario.firstSize().f() ? 1 : 0;
         pipelined += scenario.settings().window() > 1 ? 1 : 0;
-        if (!report.isClean()) {
-            violating.put(number, report);
-        }
     }
 
     private static int byzantine(Scenario scenario) {
@@ -64,7 +87,7 @@ final class RunStatistics {
     }
 
     synchronized long schedules() {
-        return schedules;
+        return schedules + coreSchedules;
     }
 
     /** By number of the schedule. */
@@ -93,8 +116,9 @@ final class RunStatistics {
     synchronized String text(long nanos) {
         double seconds = Math.max(1, nanos) / (double) TimeUnit.SECONDS.toNanos(1);
         StringBuilder text = new StringBuilder();
-        line(text, "schedules", Long.toString(schedules));
-        line(text, "schedules/s", String.format(Locale.ROOT, "%.1f", schedules / seconds));
+        line(text, "schedules", Long.toString(schedules()));
+        line(text, "schedules/s", String.format(Locale.ROOT, "%.1f", schedules() / seconds));
+        line(text, "schedules of the core alone", coreSchedules + ", with " + coreCommands + " commands");
         line(text, "virtual hours per second", hours(virtualMicros / seconds));
         line(text, "virtual hours", hours((double) virtualMicros));
         line(text, "events", Long.toString(events));
@@ -119,7 +143,27 @@ final class RunStatistics {
         line(text, "schedules with a state transfer", share(reached(Mark.STATE_TRANSFERRED)));
         line(text, "schedules with a restart from disk", share(reached(Mark.RESTARTED_FROM_DISK)));
         line(text, "schedules with W > 1", share(pipelined));
+        line(
+                text,
+                "refusals of core commands that never fired",
+                neverFired(Stream.of(CoreRefusal.values()).map(CoreRefusal::name)));
+        line(text, "statuses that never fired", neverFired(statuses()));
         return text.toString();
+    }
+
+    /** The statuses of the library, and those that services list in a catalogue. */
+    private static Stream<String> statuses() {
+        Stream<Status> ofServices = ServiceLoader.load(Statuses.Catalogue.class).stream()
+                .flatMap(catalogue -> catalogue.get().statuses().stream());
+        return Stream.concat(Stream.of(CoreStatus.values()), ofServices)
+                .filter(status -> status.code() != CoreStatus.DONE.code() && status.code() != CoreStatus.REFUSED.code())
+                .map(Status::name);
+    }
+
+    private String neverFired(Stream<String> names) {
+        String missing =
+                names.filter(name -> !refusals.contains(name)).distinct().collect(Collectors.joining(", "));
+        return missing.isEmpty() ? "none" : missing;
     }
 
     private static String hours(double micros) {

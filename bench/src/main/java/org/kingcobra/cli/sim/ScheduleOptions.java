@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.fault.FaultKind;
-import org.kingcobra.sim.workload.Workloads;
 import picocli.CommandLine.Option;
 
 /** The options that choose the schedules and the number of threads. */
@@ -81,9 +80,9 @@ final class ScheduleOptions {
     }
 
     static Optional<String> workload(@Nullable String name) throws UsageException {
-        if (name != null && !Workloads.isKnown(name)) {
+        if (name != null && !Schedules.WORKLOADS.contains(name)) {
             throw new UsageException(
-                    "unknown --workload: expected one of " + Workloads.names() + ", got '" + name + "'");
+                    "unknown --workload: expected one of " + Schedules.WORKLOADS + ", got '" + name + "'");
         }
         return Optional.ofNullable(name);
     }

@@ -1,23 +1,28 @@
 package org.kingcobra.cli.sim;
 
+import com.google.common.collect.ImmutableSortedSet;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.check.StateComparison.Determinism;
+import org.kingcobra.sim.internal.core.CoreRun;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.workload.Workloads;
 
 /**
  * The schedules of the default generator. Each depends only on the seed and its number, not on the thread that runs it.
  *
  * @param kinds faults of other kinds are left out
- * @param workload its name; empty where each schedule draws one
+ * @param workload its name; empty where each schedule draws one. Without spare replicas and standbys, each schedule then
+ *     draws its kind too
  * @param spareReplicas by how many replicas the group grows and shrinks again
  * @param standbys how many standbys the group has beside its replicas
  */
@@ -25,6 +30,15 @@ record Schedules(
         long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareReplicas, int standbys) {
     /** One in this many schedules runs twice, and must produce the same trace (I14). */
     private static final int TWICE_EVERY = 256;
+
+    /** The names that {@code --workload} takes. */
+    static final ImmutableSortedSet<String> WORKLOADS = ImmutableSortedSet.<String>naturalOrder()
+            .addAll(Workloads.names())
+            .add(CoreRun.WORKLOAD)
+            .build();
+
+    /** Of this many schedules, one has an upgrade, one has standbys and one a reconfiguration. Six are of the core. */
+    private static final int KINDS = 20;
 
     static Schedules of(long seed, int replicas) {
         return new Schedules(seed, replicas, EnumSet.allOf(FaultKind.class), Optional.empty(), 0, 0);
@@ -36,6 +50,22 @@ record Schedules(
 
     Scenario scenario(long number) {
         long own = seed(seed, number);
+        boolean isPlain = workload.isEmpty() && spareReplicas == 0 && standbys == 0;
+        return (isPlain ? ofDrawnKind(RandomStream.named(own, "kind")) : this).scenarioOf(own);
+    }
+
+    private Schedules ofDrawnKind(RandomStream random) {
+        int further = Math.min(1 + random.below(2), GroupSize.MAX_REPLICAS - replicas);
+        return switch (random.below(KINDS)) {
+            case 0 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0);
+            case 1 -> new Schedules(seed, replicas, kinds, workload, 0, further);
+            case 2 -> new Schedules(seed, replicas, kinds, workload, further, 0);
+            case 3, 4, 5, 6, 7, 8 -> new Schedules(seed, replicas, kinds, Optional.of(CoreRun.WORKLOAD), 0, 0);
+            default -> this;
+        };
+    }
+
+    private Scenario scenarioOf(long own) {
         Scenario drawn = workload.map(name -> Simulation.generate(own, replicas + spareReplicas + standbys, name))
                 .orElseGet(() -> Simulation.generate(own, replicas + spareReplicas + standbys));
         List<Fault> wanted = drawn.plan().faults().stream()

@@ -39,7 +39,7 @@ final class SimExplainCommand implements Callable<Integer> {
         Scenario scenario = ReplayString.parse(replay);
         OutputFile.check(html);
         Timeline timeline = new Timeline(scenario.replicas());
-        SimReport report = Simulation.run(scenario, ReplayString.workload(scenario), timeline);
+        SimReport report = Simulation.run(scenario, timeline);
         OutputFile.write(html, HtmlTimeline.of(report, timeline));
         PrintWriter out = spec.commandLine().getOut();
         ReportText.lines(report).forEach(line -> out.print(line + "\n"));

@@ -107,11 +107,11 @@ class SimCommandsTest {
                 "sim run --seed 1e9 | expected a whole number from -9223372036854775808 to 9223372036854775807",
                 "sim run --hashes | --hashes needs a fixed number of schedules: add --schedules",
                 "sim run --faults rain | but was 'rain'",
-                "sim run --workload rain | unknown --workload: expected one of [append-log, counter, court, heavy, market, money, register, sensors, upgrade], got 'rain'",
+                "sim run --workload rain | unknown --workload: expected one of [append-log, core, counter, court, heavy, market, money, register, sensors, upgrade], got 'rain'",
                 "sim replay v0:4 | \"v0:4\" is not a replay string: expected a replay string of version v2, got 'v0'",
                 "sim explain v1 --html page.html | is not a replay string",
                 "sim replay v1\u001b[31m:4 | got 'v1\\u{1b}[31m'",
-                "sim replay v2:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:none | belongs to a test, as its workload is none of [append-log, counter, court, heavy, market, money, register, sensors, upgrade]: replay it there, with @SimTest(replay = \"...\")",
+                "sim replay v2:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:none | belongs to a test, as its workload is none of [append-log, core, counter, court, heavy, market, money, register, sensors, upgrade]: replay it there, with @SimTest(replay = \"...\")",
                 "sim explain REPLAY --html no/such/page.html | \"no/such/page.html\", whose folder does not exist",
                 "sim explain REPLAY --html . | \".\", which is a folder",
                 "sim planted --renew no/such/schedules.txt | \"no/such/schedules.txt\", whose folder does not exist",
@@ -154,10 +154,7 @@ class SimCommandsTest {
                 CommandRun.of("sim", "planted", "--bug", "same-vote-counts-again", "--no-shrink", "--threads", "1");
         int tried = Integer.parseInt(
                 Splitter.on(' ').splitToList(run.lines().get(0)).get(2));
-        int drawn = Simulation.generate(Schedules.seed(1, tried - 1), 4)
-                .plan()
-                .faults()
-                .size();
+        int drawn = Schedules.of(1, 4).scenario(tried - 1).plan().faults().size();
         assertEquals(
                 "found 1 of 1, median plan " + drawn + " faults", run.lines().get(1));
     }
@@ -196,7 +193,7 @@ class SimCommandsTest {
     }
 
     private static String aReplayString() {
-        Scenario drawn = Schedules.of(1, 4).scenario(0);
+        Scenario drawn = Simulation.generate(Schedules.seed(1, 0), 4);
         return drawn.toString();
     }
 }

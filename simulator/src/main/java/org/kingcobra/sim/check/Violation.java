@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A breach of an invariant.
  *
- * @param invariant I1 to I27, or I0 for a bug in the library that stopped a replica
+ * @param invariant I1 to I28, or I0 for a bug in the library that stopped a replica
  * @param atMicros the virtual time of the breach
  * @param node the replica or client at which it was seen; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it concerns; 0 if it concerns none
@@ -20,7 +20,7 @@ public record Violation(String invariant, long atMicros, int node, long sequence
     public static final int NOWHERE = -1;
 
     /** The number of the last invariant. */
-    public static final int LAST_INVARIANT = 27;
+    public static final int LAST_INVARIANT = 28;
 
     private record Rule(String name, String statement) {}
 
@@ -70,16 +70,19 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             new Rule("fair-shares", "with timely links and no faulty replica, each correct client gets its share"),
             new Rule(
                     "safe-start",
-                    "a replica joins only a founded history, and never votes in it from two first boots"));
+                    "a replica joins only a founded history, and never votes in it from two first boots"),
+            new Rule(
+                    "core-rules",
+                    "each core command has the answer and the effect that its sender's role and the group's state allow"));
 
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException unless the invariant is one of I0 to I27
+     * @throws IllegalArgumentException unless the invariant is one of I0 to I28
      */
     public Violation {
         checkArgument(
-                invariant.matches("I([0-9]|1[0-9]|2[0-7])"), "expected an invariant from I0 to I27, got %s", invariant);
+                invariant.matches("I([0-9]|1[0-9]|2[0-8])"), "expected an invariant from I0 to I28, got %s", invariant);
         details = ImmutableList.copyOf(details);
     }
 

@@ -69,6 +69,8 @@ public enum Behaviour {
     SILENT_REPLIER,
     /** Sends clients true answers under invalid signatures. */
     UNSIGNED_REPLIES,
+    /** Signs any core command, with its own signatures or with valid pieces from elsewhere in the run. */
+    CORE_COMMANDS,
     /** Drops each request. As leader it orders only the envelopes that followers forward. */
     DROPS_REQUESTS
 }

@@ -29,5 +29,7 @@ public enum ClientFaultKind {
      * Sends under many new keys, or as many new instances of its own key, so that others are evicted from the client
      * table.
      */
-    CROWD
+    CROWD,
+    /** Sends any core command, such as one of a replica or of the authority, with pieces from elsewhere in the run. */
+    CORE_COMMANDS
 }

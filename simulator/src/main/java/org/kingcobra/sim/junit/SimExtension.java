@@ -11,6 +11,7 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.workload.Workload;
 
@@ -36,13 +37,17 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
         SimTest test = context.getRequiredTestMethod().getAnnotation(SimTest.class);
         String name = context.getRequiredTestClass().getName() + "."
                 + context.getRequiredTestMethod().getName();
-        new SimRuns(
+        List<String> neverSucceeded = new SimRuns(
                         sim(context),
                         copies(context, test.replicas()),
                         test,
                         new ReportPage(name),
                         SimRuns.SHRINKING_RUNS_MAX)
                 .run();
+        for (String line : neverSucceeded) {
+            context.publishReportEntry("never succeeded", line);
+            System.getLogger(SimTest.class.getName()).log(Level.WARNING, name + ": " + line);
+        }
     }
 
     /**

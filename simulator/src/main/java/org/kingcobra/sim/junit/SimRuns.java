@@ -21,6 +21,7 @@ import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.StateComparison;
@@ -63,8 +64,12 @@ final class SimRuns {
         this.shrinkingRuns = shrinkingRuns;
     }
 
-    /** Fails with the first schedule that violates an invariant. */
-    void run() {
+    /**
+     * Fails with the first schedule that violates an invariant, or if no command has succeeded in any.
+     *
+     * @return one line for each command that never succeeded
+     */
+    List<String> run() {
         checkArgument(test.schedules() >= 1, "expected @SimTest of at least 1 schedule, got %s", test.schedules());
         checkArgument(
                 test.replicas() >= REPLICAS_MIN && test.replicas() <= GroupSize.MAX_REPLICAS,
@@ -77,12 +82,13 @@ final class SimRuns {
             if (!report.isClean()) {
                 throw failure(report, "the schedule that was replayed");
             }
-            return;
+            return List.of();
         }
         Marks reached = new Marks();
+        CommandTally tally = new CommandTally(sim.workload().commands());
         for (int number = 0; number < test.schedules(); number++) {
             long seed = RandomStream.named(test.seed(), "schedule " + number).nextLong();
-            SimReport report = run(sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload())));
+            SimReport report = run(sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload())), tally);
             if (!report.isClean()) {
                 throw failure(smallest(report), "schedule " + (number + 1) + " of " + test.schedules());
             }
@@ -96,10 +102,20 @@ final class SimRuns {
             throw new AssertionError(
                     "expected to reach " + missing + ", reached in none of " + test.schedules() + " schedules");
         }
+        if (tally.hasNoSuccess()) {
+            throw new AssertionError("no command of the clients succeeded in " + test.schedules()
+                    + " schedules, so the test shows nothing\n" + String.join("\n", tally.neverSucceeded())
+                    + "\nGive the clients what they need with setUp(...), or draw commands that can succeed.");
+        }
+        return tally.neverSucceeded();
     }
 
     private Workload tested(Scenario scenario) {
         return new TestedWorkload(sim.workload(), copies, scenario.settings().checkpointInterval(), sim::expects);
+    }
+
+    private SimReport run(Scenario scenario) {
+        return run(scenario, event -> {});
     }
 
     /**
@@ -107,9 +123,9 @@ final class SimRuns {
      * string.
      */
     @SuppressWarnings("IllegalCatch") // The test's own service runs in there.
-    private SimReport run(Scenario scenario) {
+    private SimReport run(Scenario scenario, Observer observer) {
         try {
-            return Simulation.run(scenario, tested(scenario));
+            return Simulation.run(scenario, tested(scenario), observer);
         } catch (RuntimeException | Error e) {
             throw new AssertionError(
                     "simulation was stopped by " + e + "\nreplay: @SimTest(replay = \"" + scenario + "\")", e);

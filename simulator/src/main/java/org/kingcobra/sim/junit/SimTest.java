@@ -14,6 +14,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>The test fails with the first schedule that violates an invariant. The failure lists the fewest faults that show
  * the violation, a replay string, and a page with a column for each node. Equal seeds give equal tests.
+ *
+ * <p>The test warns of each command that never succeeded, with the statuses of its refusals. It fails if the clients
+ * have had no success at all, because a service that refuses everything keeps every invariant.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -2,11 +2,14 @@ package org.kingcobra.sim.report;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Behaviour;
@@ -53,9 +56,10 @@ public record SimReport(
         return violations.isEmpty();
     }
 
-    /** How often each {@link Mark} was reached. It is not thread-safe. */
+    /** How often each {@link Mark} was reached, and which refusals have fired. It is not thread-safe. */
     public static final class Marks {
         private final EnumMap<Mark, Long> counts = new EnumMap<>(Mark.class);
+        private final SortedSet<String> refusals = new TreeSet<>();
 
         /** Adds 1 to the count of a mark. */
         public void reach(Mark mark) {
@@ -71,6 +75,17 @@ public record SimReport(
 
         public void addAll(Marks others) {
             others.counts.forEach(this::reach);
+            refusals.addAll(others.refusals);
+        }
+
+        /** Notes that the group has refused an operation for the reason of this name. */
+        public void refuse(String name) {
+            refusals.add(name);
+        }
+
+        /** The names of the statuses with which the group has refused an operation, and of the core's finer reasons. */
+        public SortedSet<String> refusals() {
+            return ImmutableSortedSet.copyOfSorted(refusals);
         }
 
         public boolean has(Mark mark) {

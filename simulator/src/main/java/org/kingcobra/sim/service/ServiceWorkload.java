@@ -24,6 +24,8 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Declaration;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.SimEvent.Read;
@@ -103,6 +105,14 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
     @Override
     public boolean expects(Throwable thrown) {
         return test.expects(thrown);
+    }
+
+    @Override
+    public List<String> commands() {
+        return Services.declarations(test.mount()).stream()
+                .filter(declaration -> declaration.kind() == Declaration.Kind.COMMAND)
+                .map(Declaration::name)
+                .toList();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.workload;
 
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.Identity;
 
@@ -49,6 +50,11 @@ public interface Workload {
     /** Whether a service may throw this. Any other exception violates I17. */
     default boolean expects(Throwable thrown) {
         return false;
+    }
+
+    /** The names of the typed commands under test. A {@code @SimTest} reports each that never succeeded. */
+    default List<String> commands() {
+        return List.of();
     }
 
     /** How the page of a run shows operations; by their numbers if this is empty. */

@@ -282,12 +282,35 @@ class ServiceSimTest {
         assertFalse(report.contains("library bug"), report);
     }
 
+    @Test
+    void aTestReportsEachCommandThatNeverSucceeded() {
+        Sim sim = small();
+        sim.service(Lockers::new, random -> new Leave(7)).with(Services.mount(2, "bank", Bank::new));
+        Sim bank = small();
+        bank.service(Bank::new, random -> random.number() % 2 == 0 ? new Pay(0) : new Grant(random.client(), 1));
+
+        assertEquals(List.of("Grant never succeeded: it was refused as NOT_THE_MINT"), run(bank));
+        assertHas(
+                failure(sim),
+                "Rent never succeeded: no client sent it",
+                "Leave never succeeded: it was refused as NO_LOCKER");
+    }
+
+    @Test
+    void aTestFailsIfOnlyItsSetUpHasSucceeded() {
+        Sim sim = small();
+        sim.service(Bank::new, random -> new Pay(2)).setUpEachClient(client -> new Grant(client, 1));
+
+        assertHas(
+                failure(sim), "no command of the clients succeeded", "Pay never succeeded: it was refused as NO_COINS");
+    }
+
     private static Sim small() {
         return new Sim().noFaults().clients(1, 10);
     }
 
-    private static void run(Sim sim) {
-        new SimRuns(sim, List.of(), new Settings(1), new ReportPage("page"), 0).run();
+    private static List<String> run(Sim sim) {
+        return new SimRuns(sim, List.of(), new Settings(1), new ReportPage("page"), 0).run();
     }
 
     private static String failure(Sim sim) {

@@ -231,6 +231,11 @@ public final class ByzantineReplica {
         /** Sends an envelope to all other replicas, as a client does. */
         void request(ByteString envelope);
 
+        /** An envelope with drawn core commands, under the replica's key; empty if the group's state cannot be seen. */
+        default Optional<ByteString> anyCoreCommands() {
+            return Optional.empty();
+        }
+
         /** The number of messages that were sent so far. */
         long said();
 

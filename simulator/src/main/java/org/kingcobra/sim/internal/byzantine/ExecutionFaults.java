@@ -153,6 +153,26 @@ final class ExecutionFaults {
         }
     }
 
+    /** Signs any core command. Their number has a limit, so that the group comes to rest. */
+    static final class AnyCoreCommands implements Misbehaviour {
+        private static final int ENVELOPES_MAX = 24;
+
+        private final BehaviourContext context;
+        private int envelopes;
+
+        AnyCoreCommands(BehaviourContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public void takeInitiative() {
+            if (envelopes < ENVELOPES_MAX) {
+                envelopes++;
+                context.environment.anyCoreCommands().ifPresent(context.environment::request);
+            }
+        }
+    }
+
     /** Signs readings of a clock that is centuries early or late. */
     static final class FalseTime implements Misbehaviour {
         private static final int READINGS_MAX = 16;

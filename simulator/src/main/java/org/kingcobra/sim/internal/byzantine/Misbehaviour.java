@@ -53,6 +53,7 @@ interface Misbehaviour {
             case DOUBLE_VOTER -> new DoubleVote(context);
             case IMPERSONATOR -> new Impersonation(context);
             case FALSE_TIME -> new FalseTime(context);
+            case CORE_COMMANDS -> new ExecutionFaults.AnyCoreCommands(context);
             case STALE -> new Staleness(context);
             case TWIN_PROPOSALS -> new TwinProposals(context);
             case INVALID_SIGNATURES -> new OddSignatures(context);

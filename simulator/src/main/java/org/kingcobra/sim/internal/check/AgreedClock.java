@@ -65,9 +65,9 @@ final class AgreedClock implements Check {
         }
     }
 
-    /** Whether the key is in the genesis. */
+    /** Whether the key votes in the genesis. */
     boolean isFounder(ClientId key) {
-        return genesis.replicaIdOf(key) >= 0;
+        return genesis.votes(genesis.replicaIdOf(key));
     }
 
     /** Whether the key is a member in the batch that is being re-executed. */

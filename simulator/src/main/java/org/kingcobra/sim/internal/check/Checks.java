@@ -28,6 +28,7 @@ import org.kingcobra.sim.internal.check.ClientChecks.Permanence;
 import org.kingcobra.sim.internal.check.ClientChecks.RealTimeOrder;
 import org.kingcobra.sim.internal.check.ClientChecks.Replies;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
+import org.kingcobra.sim.internal.model.CoreModel;
 
 /**
  * All invariants of a run. An event about a faulty replica's own state is not passed on, because nothing is promised of
@@ -39,6 +40,7 @@ public final class Checks implements Observer {
     private final SignedEnvelopes asked = new SignedEnvelopes();
 
     private final List<Check> invariants;
+    private final Reexecution reexecution;
 
     /**
      * Creates the invariants of one run.
@@ -51,10 +53,11 @@ public final class Checks implements Observer {
         this.context = context;
         History history = new History();
         AgreedClock clock = new AgreedClock(context.chain().newest(), findings);
-        Reexecution reexecution = new Reexecution(
+        CoreModel core = new CoreModel(context.first(), context.limits(), (tag, key) -> 0);
+        reexecution = new Reexecution(
                 asked,
                 history,
-                new Reexecution.Services(tags, context.limits(), model, context.signedByReplicas(), clock),
+                new Reexecution.Services(tags, context.limits(), model, context.signedByReplicas(), clock, core),
                 findings);
         this.invariants = ImmutableList.<Check>builder()
                 .add(new Agreement(history, findings)) // It comes first, because it writes the history.
@@ -82,6 +85,11 @@ public final class Checks implements Observer {
     /** The violations so far, the earliest first. */
     public List<Violation> violations() {
         return findings.list();
+    }
+
+    /** The names of the statuses and of the core's reasons with which the group has refused an operation. */
+    public Set<String> refusals() {
+        return reexecution.refusals();
     }
 
     @Override

@@ -134,6 +134,11 @@ final class ModelClientTable {
         return envelope.firstOperation() + index > of(envelope).highest;
     }
 
+    /** Whether all lower numbers of the instance have expired. */
+    boolean isAtFloor(Envelope envelope, int index) {
+        return envelope.firstOperation() + index == of(envelope).floor;
+    }
+
     void take(Envelope envelope, int index, Reply reply, long sequence) {
         Window window = of(envelope);
         long number = envelope.firstOperation() + index;

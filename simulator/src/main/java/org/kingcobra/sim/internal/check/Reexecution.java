@@ -2,12 +2,14 @@ package org.kingcobra.sim.internal.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.TextFormat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
@@ -36,11 +38,12 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.Agreement.Divergence;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
+import org.kingcobra.sim.internal.model.CoreModel;
 
 /**
- * I2, I3 and the replicas' half of I6. It executes the group's history again, with the {@link ModelClientTable} and the
- * workload's {@link Model}, and compares every reply. It stops at the first difference, since all later replies may
- * differ too.
+ * I2, I3, I28 and the replicas' half of I6. It executes the group's history again, with the {@link ModelClientTable},
+ * the {@link CoreModel} and the workload's {@link Model}, and compares every reply. It stops at the first difference,
+ * since all later replies may differ too.
  */
 final class Reexecution implements Check, Order {
     /** The inputs of the re-execution. Envelopes that replicas have signed need no client's request. */
@@ -49,7 +52,8 @@ final class Reexecution implements Check, Order {
             ExecutionLimits rules,
             Model model,
             Function<ByteString, Optional<Envelope>> signedByReplicas,
-            AgreedClock clock) {}
+            AgreedClock clock,
+            CoreModel core) {}
 
     private static final long NOTHING = -1;
 
@@ -59,6 +63,7 @@ final class Reexecution implements Check, Order {
     private final Violations findings;
     private final ModelClientTable windows;
     private Optional<Violation> suspicion = Optional.empty();
+    private final Set<String> statuses = new TreeSet<>();
     private boolean stopped;
 
     Reexecution(SignedEnvelopes asked, History history, Services services, Violations findings) {
@@ -72,6 +77,13 @@ final class Reexecution implements Check, Order {
     /** The results of all operations so far. */
     ModelClientTable windows() {
         return windows;
+    }
+
+    /** The names of the statuses and of the core's reasons with which the group has refused an operation. */
+    Set<String> refusals() {
+        Set<String> names = new TreeSet<>(statuses);
+        services.core().fired().forEach(refusal -> names.add(refusal.name()));
+        return names;
     }
 
     /** Whether no reply has differed yet. */
@@ -117,7 +129,7 @@ final class Reexecution implements Check, Order {
     private void violation(String invariant, Executed event, String what) {
         stopped = true;
         Violation found = new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what);
-        if (invariant.equals("I6")) {
+        if (invariant.equals("I6") || invariant.equals(CoreModel.INVARIANT)) {
             suspicion = Optional.of(found);
         } else {
             findings.add(found);
@@ -131,6 +143,8 @@ final class Reexecution implements Check, Order {
         private final ArrayDeque<EnvelopeReply> recalled = new ArrayDeque<>();
         private int nextReply;
         private int command;
+        /** Whether the client policy admits the sender of the present envelope. */
+        private boolean isServed;
 
         OneBatch(Executed event) {
             this.event = event;
@@ -142,6 +156,12 @@ final class Reexecution implements Check, Order {
             replayAll();
             if (!stopped) {
                 services.clock().endBatch(event);
+                services.core().endBatch(event.execution());
+            }
+            if (!stopped && event.host().sequence() == event.sequence()) {
+                services.core()
+                        .differenceFrom(event.host())
+                        .ifPresent(difference -> violation(CoreModel.INVARIANT, event, difference));
             }
         }
 
@@ -205,10 +225,14 @@ final class Reexecution implements Check, Order {
 
         private void replay(Envelope envelope, EnvelopeReply reply) {
             windows.open(envelope, services.clock().isFounder(envelope.client()));
+            isServed = services.core().serves(envelope.client());
             int end = firstPutOff(reply);
             for (int i = 0; i < end && !stopped; i++) {
                 OperationResult result = reply.getResults(i);
                 Reply actual = new Reply(result.getEffective(), result.getStatus(), result.getResult());
+                if (!actual.isDone()) {
+                    statuses.add(actual.statusName());
+                }
                 Optional<Reply> known = windows.answer(envelope, i);
                 Optional<Reply> expected = known;
                 if (known.isEmpty()) {
@@ -242,7 +266,20 @@ final class Reexecution implements Check, Order {
         private Optional<Reply> execute(Envelope envelope, int index, Reply actual) {
             RequestedOperation operation = envelope.operations().get(index);
             int number = command++;
+            if (!isServed && !services.core().isDuty(event.sequence(), envelope.client(), operation)) {
+                expect(services.core().notServed(), envelope, index, actual);
+                return Optional.empty();
+            }
             if (operation.service() == CoreCommands.TAG) {
+                CoreModel.Step step = new CoreModel.Step(
+                        event.sequence(),
+                        envelope.client(),
+                        windows.isLatest(envelope, index),
+                        windows.isAtFloor(envelope, index),
+                        services.clock().nowMicros());
+                services.core()
+                        .apply(step, CoreModel.parse(operation.payload()))
+                        .ifPresent(prediction -> expect(prediction, envelope, index, actual));
                 executeCoreCommand(envelope, index, actual);
                 return Optional.empty();
             }
@@ -259,6 +296,18 @@ final class Reexecution implements Check, Order {
             Optional<Reply> expected = services.model().apply(operation.service(), command);
             services.model().answered(operation.service(), command, actual);
             return expected;
+        }
+
+        /** A service may fail at the time that a clock reading brings, which I17 reports. */
+        private void expect(CoreModel.Prediction prediction, Envelope envelope, int index, Reply actual) {
+            if (!prediction.matches(actual) && !(actual.effective() && actual.is(CoreStatus.SERVICE_FAILED))) {
+                violation(
+                        CoreModel.INVARIANT,
+                        event,
+                        "operation " + envelope.operationId(index).number() + " of " + envelope.client() + " returned "
+                                + actual.statusName() + " '" + TextFormat.escapeBytes(actual.result()) + "' instead of "
+                                + prediction);
+            }
         }
 
         private void executeCoreCommand(Envelope envelope, int index, Reply actual) {

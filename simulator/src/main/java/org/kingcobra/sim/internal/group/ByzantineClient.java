@@ -81,6 +81,10 @@ final class ByzantineClient {
             case FAR_AHEAD ->
                 sendToAll(signed(number + Limits.WINDOW_OPERATIONS - random().below(GAP_MAX), number, operations));
             case CROWD -> comeAsMany(operations);
+            case CORE_COMMANDS -> {
+                List<RequestedOperation> commands = group.rogueCommands().draw(role.identity());
+                sendToAll(signed(number, number, commands.isEmpty() ? operations : commands));
+            }
         }
     }
 

@@ -202,6 +202,11 @@ final class ByzantineReplicas {
             }
         }
 
+        @Override
+        public Optional<ByteString> anyCoreCommands() {
+            return group.rogueCommands().envelopeOf(identity());
+        }
+
         private void transmit(int to, SimMessage message) {
             if (to != replicaId) {
                 said++;

@@ -101,6 +101,7 @@ final class RunChecks implements Observer {
                         .flatMap(client -> client.unanswered().stream())
                         .toList()));
         checks.violations().forEach(group::violate);
+        checks.refusals().forEach(group.marks()::refuse);
     }
 
     @Override

@@ -54,6 +54,7 @@ final class SimGroup {
     private final Session session;
     private final GroupIdentities identities;
     private final SimMachines machines;
+    private final RogueCommands rogueCommands;
     private final Optional<GroupBoots> boots;
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<SimClock> clocks = new ArrayList<>();
@@ -72,6 +73,8 @@ final class SimGroup {
         this.shape = shape;
         identities = new GroupIdentities(seed, shape);
         machines = new SimMachines(this);
+        rogueCommands = new RogueCommands(this);
+        log.observe(rogueCommands);
         network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
         network.watch(log::passed);
         network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
@@ -266,6 +269,10 @@ final class SimGroup {
 
     void setReplacing(int replicaId, boolean isSo) {
         faulty.setReplacing(replicaId, isSo);
+    }
+
+    RogueCommands rogueCommands() {
+        return rogueCommands;
     }
 
     SimMachines machines() {

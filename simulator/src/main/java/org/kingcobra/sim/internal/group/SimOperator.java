@@ -1,20 +1,29 @@
 package org.kingcobra.sim.internal.group;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
@@ -30,7 +39,8 @@ import org.kingcobra.sim.report.Mark;
 
 /**
  * The authority of a simulated group. It adds all spare replicas, then removes as many drawn ones. In between it moves
- * and replaces replicas. It also replaces a replica that evidence convicts.
+ * and replaces replicas. It also replaces a replica that evidence convicts. In some runs it first restricts the clients,
+ * and in some it hands over to two of three keys. It uses its other verbs at drawn moments.
  */
 final class SimOperator implements Observer, OperatorScript {
     private static final int POLLS_PER_TIMEOUT = 20;
@@ -45,7 +55,8 @@ final class SimOperator implements Observer, OperatorScript {
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
     private final Set<Integer> convicted = new TreeSet<>();
-    private Optional<Envelope> sent = Optional.empty();
+    private final Map<ClientId, Identity> holders = new TreeMap<>();
+    private List<Envelope> sent = List.of();
     private long operation;
     private long polls;
     private long progressMicros;
@@ -65,6 +76,17 @@ final class SimOperator implements Observer, OperatorScript {
         script.add(random.below(script.size() + 1), () -> move(random.pick(newest().voters())));
         for (int i = random.below(3); i > 0; i--) {
             script.add(random.below(script.size() + 1), () -> replace(random.pick(newest().voters())));
+        }
+        holders.put(group.identities().authority().id(), group.identities().authority());
+        RandomStream verbs = group.random("operator's verbs");
+        if (verbs.below(2) == 0) {
+            script.add(verbs.below(script.size() + 1), this::handOver);
+        }
+        for (int i = verbs.below(3); i > 0; i--) {
+            script.add(verbs.below(script.size() + 1), () -> once(List.of(sideCommand(verbs))));
+        }
+        if (verbs.below(2) == 0) {
+            script.add(0, this::restrictClients);
         }
         changes.addAll(script);
         isPolling = true;
@@ -124,7 +146,7 @@ final class SimOperator implements Observer, OperatorScript {
             if (steps.poll() == null) {
                 changes.remove().run();
             }
-            sent = Optional.empty();
+            sent = List.of();
             progressMicros = group.nowMicros();
         }
     }
@@ -144,6 +166,53 @@ final class SimOperator implements Observer, OperatorScript {
             }
             return hasEnded;
         }));
+    }
+
+    /** Sends commands until they are executed, with any outcome. The model of the core judges that. */
+    private void once(List<AuthorityCommands.Command> commands) {
+        steps.add(new Step("its commands to be executed", host -> {
+            boolean hasEnded = !sent.isEmpty() && sent.stream().allMatch(host::isSpent);
+            if (!hasEnded && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
+                submit(commands, host);
+            }
+            return hasEnded;
+        }));
+    }
+
+    /** One envelope permits the workload's clients and then restricts all others, so no honest client is refused. */
+    private void restrictClients() {
+        List<AuthorityCommands.Command> commands = new ArrayList<>();
+        for (int number = 0; number < group.clients().size(); number++) {
+            commands.add(
+                    AuthorityCommands.permit(group.identities().client(number).id()));
+        }
+        commands.add(AuthorityCommands.serve(ClientPolicy.LISTED));
+        once(commands);
+    }
+
+    private void handOver() {
+        List<Identity> next = Stream.generate(() -> group.identities().keys().identity("holder"))
+                .limit(3)
+                .toList();
+        next.forEach(holder -> holders.put(holder.id(), holder));
+        Authority successor = new Authority(Lists.transform(next, Identity::id), 2);
+        command(
+                "the authority to change",
+                AuthorityCommands.transferTo(successor),
+                now -> now.authority().equals(Optional.of(successor)));
+    }
+
+    /** A command that changes no configuration. */
+    private AuthorityCommands.Command sideCommand(RandomStream verbs) {
+        ClientId member = verbs.pick(List.copyOf(newest().members().values())).key();
+        return verbs.pick(List.of(
+                AuthorityCommands.permit(member),
+                AuthorityCommands.revoke(group.identities().authority().id()),
+                AuthorityCommands.lift(
+                        convicted.stream().findFirst().flatMap(newest()::key).orElse(member), "mended"),
+                AuthorityCommands.upgrade(Mount.FIRST_TAG, Mount.FIRST_VERSION + 1),
+                AuthorityCommands.retract(),
+                AuthorityCommands.resume()));
     }
 
     private static boolean isProposed(BatchExecutor host) {
@@ -166,7 +235,7 @@ final class SimOperator implements Observer, OperatorScript {
         steps.add(new Step("a withdrawal", host -> {
             if (host.proposalLacksConsent()) {
                 submit(AuthorityCommands.withdraw(), host);
-            } else if (sent.isPresent() && !isProposed(host) && !isReplaced.test(host)) {
+            } else if (!sent.isEmpty() && !isProposed(host) && !isReplaced.test(host)) {
                 group.reach(Mark.REPLACEMENT_WITHDRAWN);
             }
             return !host.proposalLacksConsent();
@@ -178,19 +247,38 @@ final class SimOperator implements Observer, OperatorScript {
                         || now.holder(replicaId).orElseThrow().address().equals("instead:1"));
     }
 
-    /** Sends a command from the first client's machine. A spent command may have been refused, so it is signed anew. */
     private void submit(AuthorityCommands.Command command, BatchExecutor host) {
+        submit(List.of(command), host);
+    }
+
+    /**
+     * As many holders as are needed send the commands, from the first client's machine. Spent commands may have been
+     * refused, so they are signed anew.
+     */
+    private void submit(List<AuthorityCommands.Command> commands, BatchExecutor host) {
         int node = group.replicaCount();
-        if (sent.isEmpty() || host.isSpent(sent.get())) {
-            Identity authority = group.identities().authority();
-            ByteString payload = command.in(host.configurations().newest().number());
-            operation = Math.max(operation + 1, host.firstFreeOperation(authority.id()));
-            ByteString bytes = new EnvelopeSigner(group.identities().groupId(), authority)
-                    .sign(operation, operation, List.of(new RequestedOperation(AuthorityCommands.TAG, payload)));
-            sent = group.identities().envelopes().check(bytes).toOptional();
-            group.publish(new Signed(group.nowMicros(), node, sent.orElseThrow(), false));
+        if (sent.stream().allMatch(host::isSpent)) {
+            Configuration now = host.configurations().newest();
+            Authority authority = now.authority().orElseThrow();
+            List<RequestedOperation> operations = commands.stream()
+                    .map(command -> new RequestedOperation(AuthorityCommands.TAG, command.in(now.number())))
+                    .toList();
+            int absent = (int) (polls % (authority.keys().size() - authority.threshold() + 1));
+            sent = authority.keys().stream()
+                    .skip(absent)
+                    .limit(authority.threshold())
+                    .map(key -> sign(requireNonNull(holders.get(key)), operations, host))
+                    .toList();
+            sent.forEach(envelope -> group.publish(new Signed(group.nowMicros(), node, envelope, false)));
         }
-        group.broadcast(node, new SimMessage.Request(sent.orElseThrow().bytes()));
+        sent.forEach(envelope -> group.broadcast(node, new SimMessage.Request(envelope.bytes())));
+    }
+
+    private Envelope sign(Identity holder, List<RequestedOperation> operations, BatchExecutor host) {
+        long number = Math.max(operation + 1, host.firstFreeOperation(holder.id()));
+        operation = number + operations.size() - 1;
+        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), holder).sign(number, number, operations);
+        return group.identities().envelopes().check(bytes).toOptional().orElseThrow();
     }
 
     /** The machine starts before or after the command. Sometimes the next change does not wait for its promotion. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.core.CoreRun;
 import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
@@ -43,7 +44,7 @@ public final class ReportText {
     }
 
     private static String replay(Scenario scenario) {
-        return Workloads.isKnown(scenario.workload())
+        return Workloads.isKnown(scenario.workload()) || scenario.workload().equals(CoreRun.WORKLOAD)
                 ? "kingcobra sim replay '" + scenario + "'"
                 : "@SimTest(replay = \"" + scenario + "\")";
     }
@@ -73,6 +74,11 @@ public final class ReportText {
     private List<String> write() {
         Scenario scenario = report.scenario();
         violations(scenario.replicas());
+        if (scenario.workload().equals(CoreRun.WORKLOAD)) {
+            return lines.add("ran: " + report.events()
+                            + " commands of workload core, in a drawn order and without a network")
+                    .build();
+        }
         GroupSize size = scenario.firstSize();
         int clients = scenario.load().clients();
         lines.add("group: " + size.n() + " replicas of which " + size.f()

@@ -1,0 +1,61 @@
+package org.kingcobra.cli.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
+
+class SchedulesTest {
+    private static final Schedules PLAIN = Schedules.of(1, 4);
+
+    private static String kindOf(Scenario scenario) {
+        if (scenario.deployment().reconfigures()) {
+            return scenario.deployment().standbys() > 0 ? "standbys" : "reconfiguration";
+        }
+        return List.of("core", "upgrade").contains(scenario.workload()) ? scenario.workload() : "usual";
+    }
+
+    @Test
+    void thePlainDrawHasUpgradesStandbysReconfigurationsAndTheCore() {
+        assertEquals(
+                Set.of("usual", "core", "upgrade", "standbys", "reconfiguration"),
+                LongStream.range(0, 100)
+                        .mapToObj(PLAIN::scenario)
+                        .map(SchedulesTest::kindOf)
+                        .collect(Collectors.toSet()));
+    }
+
+    @Test
+    @Tag("full")
+    void theRareKindsOfThePlainDrawViolateNothing() {
+        LongStream.range(0, 200)
+                .filter(number -> !List.of("usual", "core").contains(kindOf(PLAIN.scenario(number))))
+                .mapToObj(PLAIN::run)
+                .forEach(report -> assertEquals(List.of(), report.violations(), report.scenario()::toString));
+    }
+
+    @Test
+    void theStatisticsNameTheRefusalsThatNeverFired() {
+        SimReport report = Simulation.run(Simulation.generate(1, 4, "core"));
+        RunStatistics statistics = new RunStatistics();
+        statistics.add(0, report);
+        String never = statistics
+                .text(1)
+                .lines()
+                .filter(line -> line.contains("never fired"))
+                .collect(Collectors.joining());
+
+        assertTrue(report.marks().refusals().containsAll(List.of("APPROVAL_OF_A_STRANGER", "NOT_THE_AUTHORITY")));
+        assertFalse(never.contains("APPROVAL_OF_A_STRANGER") || never.contains("NOT_THE_AUTHORITY"), never);
+        assertTrue(never.contains("RESULT_TOO_LARGE") && never.contains("NOT_THE_MINT"), never);
+    }
+}

@@ -1,0 +1,146 @@
+package org.kingcobra.sim.internal.actors;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.AuthorityProto;
+import org.kingcobra.bft.internal.wire.ClientPolicyProto;
+import org.kingcobra.bft.internal.wire.LiftProto;
+import org.kingcobra.bft.internal.wire.ReconfigureProto;
+import org.kingcobra.bft.internal.wire.UpgradeProto;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.sim.random.RandomStream;
+
+/** Draws the commands of the authority, with every verb. Most fit the group, and the others have one flaw. */
+final class AuthorityDraws {
+    private static final int VOTERS_USUAL_MAX = 7;
+
+    private final RandomStream random;
+    private final Pieces pieces;
+    private final Supplier<ClientId> newKey;
+
+    AuthorityDraws(RandomStream random, Pieces pieces, Supplier<ClientId> newKey) {
+        this.random = random;
+        this.pieces = pieces;
+        this.newKey = newKey;
+    }
+
+    private boolean onceIn(int times) {
+        return random.below(times) == 0;
+    }
+
+    AuthorityCommandProto draw(AuthorityCommandProto.CommandCase verb, BatchExecutor group) {
+        ConfigurationChain chain = group.configurations();
+        AuthorityCommandProto.Builder command = AuthorityCommandProto.newBuilder()
+                .setConfiguration(chain.newest().number() + (onceIn(12) ? random.below(3) - 1 : 0));
+        switch (verb) {
+            case RECONFIGURE -> command.setReconfigure(change(group));
+            case AUTHORITY -> command.setAuthority(successor(chain));
+            case CLIENT_POLICY -> command.setClientPolicy(policy(chain));
+            case PERMIT -> command.setPermit(cut(pieces.key(chain)));
+            case REVOKE -> command.setRevoke(cut(pieces.key(chain)));
+            case RETRACT -> command.setRetract(true);
+            case UPGRADE -> command.setUpgrade(upgrade(group));
+            case LIFT -> command.setLift(lift(group));
+            case RESUME -> command.setResume(true);
+            default -> command.clearCommand();
+        }
+        return command.build();
+    }
+
+    /** The key, rarely without its first byte. */
+    private ByteString cut(ClientId key) {
+        return key.key().substring(onceIn(25) ? 1 : 0);
+    }
+
+    private ReconfigureProto change(BatchExecutor group) {
+        ConfigurationChain chain = group.configurations();
+        Configuration now = chain.newest();
+        ReconfigureProto.Kind kind = kindOfChange(group);
+        boolean adds = kind == ReconfigureProto.Kind.ADD || kind == ReconfigureProto.Kind.ADD_STANDBY;
+        int free = IntStream.iterate(random.below(2), id -> id + 1)
+                .filter(id -> now.holder(id).isEmpty())
+                .findFirst()
+                .orElseThrow();
+        int replicaId =
+                adds == onceIn(10) ? random.pick(List.copyOf(now.members().keySet())) : free;
+        ClientId used = onceIn(2) ? pieces.key(chain) : anyHolder(chain);
+        return ReconfigureProto.newBuilder()
+                .setKind(kind)
+                .setSeat(onceIn(40) ? GroupSize.MAX_REPLICAS : replicaId)
+                .setKey(cut(onceIn(4) ? used : newKey.get()))
+                .setAddress(random.pick(List.of("", "", "a:1", "a:1", "b:2", "b:2", "c:3", "c 3")))
+                .setMayLowerF(onceIn(now.voters().size() > 4 ? 2 : 6))
+                .build();
+    }
+
+    private ClientId anyHolder(ConfigurationChain chain) {
+        return pieces.configuration(chain)
+                .authority()
+                .map(held -> random.pick(held.keys()))
+                .orElseGet(() -> pieces.key(chain));
+    }
+
+    /** The draw keeps the group at a size at which its f often changes. */
+    private ReconfigureProto.Kind kindOfChange(BatchExecutor group) {
+        int members = group.configurations().newest().members().size();
+        if (onceIn(group.proposalLacksConsent() ? 2 : 12)) {
+            return onceIn(10) ? ReconfigureProto.Kind.KIND_UNSPECIFIED : ReconfigureProto.Kind.WITHDRAW;
+        } else if (onceIn(3)) {
+            return onceIn(3) ? ReconfigureProto.Kind.MOVE : ReconfigureProto.Kind.REPLACE;
+        } else if (members > 2 + random.below(VOTERS_USUAL_MAX + 3)) {
+            return ReconfigureProto.Kind.REMOVE;
+        }
+        return onceIn(2) ? ReconfigureProto.Kind.ADD : ReconfigureProto.Kind.ADD_STANDBY;
+    }
+
+    private AuthorityProto successor(ConfigurationChain chain) {
+        AuthorityProto.Builder next = AuthorityProto.newBuilder();
+        for (int i = onceIn(30) ? Authority.KEYS_MAX + random.below(2) : 1 + random.below(4); i > 0; i--) {
+            next.addKeys(cut(onceIn(4) ? anyHolder(chain) : onceIn(6) ? pieces.key(chain) : newKey.get()));
+        }
+        int count = next.getKeysCount();
+        return next.setThreshold(onceIn(10) ? random.below(2) * (count + 1) : 1 + random.below(Math.min(count, 3)))
+                .build();
+    }
+
+    private ClientPolicyProto policy(ConfigurationChain chain) {
+        int tag = onceIn(2) ? 0 : 1 + random.below(3);
+        return ClientPolicyProto.newBuilder()
+                .setRestricted(onceIn(2))
+                .setRegistrar(onceIn(3) ? ByteString.EMPTY : cut(pieces.key(chain)))
+                .setDepositService(tag)
+                .setDepositMin((tag == 0) == onceIn(12) ? 1 + random.below(2) : 0)
+                .build();
+    }
+
+    private UpgradeProto upgrade(BatchExecutor group) {
+        ServiceStatus service = random.pick(group.services());
+        return UpgradeProto.newBuilder()
+                .setTag(service.tag() + (onceIn(12) ? 1 : 0))
+                .setVersion(service.versionInForce() + random.pick(List.of(-1, 0, 1, 1, 1, 2)))
+                .build();
+    }
+
+    private LiftProto lift(BatchExecutor group) {
+        List<Conviction> convictions = group.faultRecord().convictions();
+        List<Conviction> standing =
+                convictions.stream().filter(each -> each.lift().isEmpty()).toList();
+        ClientId key = standing.isEmpty() || onceIn(5)
+                ? pieces.key(group.configurations())
+                : random.pick(standing).key();
+        int reasonBytes = onceIn(8) ? random.pick(List.of(0, 1, 2)) * (AuthorityCommands.REASON_BYTES_MAX / 2) : 1;
+        String reason = "\u00e9".repeat(reasonBytes / 2) + (onceIn(2) || reasonBytes == 1 ? "x" : "");
+        return LiftProto.newBuilder().setKey(cut(key)).setReason(reason).build();
+    }
+}

@@ -1,0 +1,249 @@
+package org.kingcobra.sim.internal.actors;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.StopDataBody;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.wire.AccusationProto;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.random.RandomStream;
+
+/** Draws accusations. Half of them hold a real proof against the signer, and the others have one flaw. */
+final class EvidenceDraws {
+    private static final int FLAWS = 8;
+
+    private final RandomStream random;
+    private final Pieces pieces;
+
+    EvidenceDraws(RandomStream random, Pieces pieces) {
+        this.random = random;
+        this.pieces = pieces;
+    }
+
+    private boolean onceIn(int times) {
+        return random.below(times) == 0;
+    }
+
+    private Digest digest() {
+        return Digest.hasher().add(random.nextLong()).digest();
+    }
+
+    /** @param keys names the group and its history */
+    AccusationProto draw(Identity signer, Membership keys, BatchExecutor group) {
+        AccusationProto.Builder accusation = AccusationProto.newBuilder();
+        if (onceIn(40)) {
+            return (onceIn(2) ? accusation.setVotes(digest().bytes()) : accusation.setReply(digest().bytes())).build();
+        }
+        return onceIn(2)
+                ? accusation.setVotes(votes(signer, keys, group)).build()
+                : accusation.setReply(reply(signer, keys, group).toByteString()).build();
+    }
+
+    /** A batch near the last executed one, the lift of a conviction, or the oldest batch that can be judged. */
+    private long sequence(BatchExecutor group) {
+        long executed = group.sequence();
+        return Math.max(
+                0,
+                random.pick(List.of(
+                        executed,
+                        executed,
+                        executed - random.below(executed > 8 ? 8 : 2),
+                        executed - random.below(40),
+                        executed + 1,
+                        executed + 2,
+                        executed - (1 << 14) + random.below(3))));
+    }
+
+    private int replicaId(Identity signer, Configuration configuration) {
+        int own = configuration.replicaIdOf(signer.id());
+        return own < 0 || onceIn(12)
+                ? random.pick(List.copyOf(configuration.members().keySet()))
+                : own;
+    }
+
+    private ByteString votes(Identity signer, Membership keys, BatchExecutor group) {
+        ConfigurationChain chain = group.configurations();
+        Configuration then =
+                onceIn(2) ? chain.lastWith(signer.id()).orElse(chain.newest()) : pieces.configuration(chain);
+        Membership signing = onceIn(10) ? keys.inHistory(otherHistory(keys)) : keys;
+        long membership = Membership.idAfter(random.below(2), then.number() + (onceIn(20) ? 1 : 0));
+        Slot slot = new Slot(membership, random.below(3), Math.max(1, sequence(group)));
+        int replicaId = replicaId(signer, then);
+        Voter voter = (kind, at, digest) -> signing.sign(replicaId, signer, kind, at, digest);
+        int flaw = onceIn(2) ? 0 : 1 + random.below(FLAWS);
+        Evidence evidence = switch (random.below(4)) {
+            case 0 ->
+                forgery(
+                        voter,
+                        slot,
+                        flaw,
+                        new EnvelopeSigner(keys.group(), onceIn(4) ? signer : posingAs(pieces.key(chain), signer)));
+            case 1 -> hiddenLock(voter, slot, flaw);
+            default -> equivocation(voter, slot, flaw);
+        };
+        return MessageCodec.encode(evidence, onceIn(10) ? keys : signing);
+    }
+
+    private Digest otherHistory(Membership keys) {
+        return random.pick(List.of(keys.group(), Membership.FOUNDING, digest()));
+    }
+
+    /** Signs votes under one replica id. */
+    private interface Voter {
+        Vote sign(SignedKind kind, Slot slot, Digest digest);
+    }
+
+    private Slot near(Slot slot) {
+        return random.pick(List.of(
+                slot.at(slot.sequence() + 1),
+                new Slot(slot.membership(), slot.regency() + 1, slot.sequence()),
+                new Slot(slot.membership() + 1, slot.regency(), slot.sequence())));
+    }
+
+    /** The same statement with the signature of another vote. */
+    private Vote unsigned(Vote vote, Voter voter) {
+        Vote other = pieces.vote().orElseGet(() -> voter.sign(vote.kind(), vote.slot(), digest()));
+        return new Vote(vote.kind(), vote.slot(), vote.digest(), vote.replica(), other.signature());
+    }
+
+    private Evidence equivocation(Voter voter, Slot slot, int flaw) {
+        SignedKind kind = flaw == 1
+                ? random.pick(SignedKind.class)
+                : random.pick(List.of(SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT));
+        Vote own = voter.sign(kind, slot, digest());
+        Vote first = flaw >= 6 ? pieces.vote().orElse(own) : own;
+        Vote second = switch (flaw) {
+            case 2 -> first;
+            case 3 -> voter.sign(kind, near(slot), digest());
+            case 4 -> voter.sign(random.pick(SignedKind.class), slot, digest());
+            case 5 -> unsigned(voter.sign(kind, slot, digest()), voter);
+            case 6 -> pieces.vote().orElse(own);
+            case 7 -> new Vote(first.kind(), first.slot(), digest(), first.replica(), own.signature());
+            default -> voter.sign(first.kind(), first.slot(), digest());
+        };
+        pieces.add(own);
+        return onceIn(2) ? new Evidence.Equivocation(first, second) : new Evidence.Equivocation(second, first);
+    }
+
+    private Evidence hiddenLock(Voter voter, Slot slot, int flaw) {
+        Vote own = voter.sign(flaw == 1 ? SignedKind.WRITE : SignedKind.ACCEPT, slot, digest());
+        Vote accept = flaw == 2 ? pieces.vote().orElse(own) : flaw == 3 ? unsigned(own, voter) : own;
+        List<Certificate> locks = flaw == 4 ? List.of(Certificate.of(List.of(own))) : List.of();
+        ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), locks));
+        long regency = accept.slot().regency() + (flaw == 5 ? 0 : 1);
+        Slot later = new Slot(accept.slot().membership() + (flaw == 6 ? 1 : 0), regency, 0);
+        Vote report = voter.sign(SignedKind.STOP_DATA, later, flaw == 7 ? digest() : Digest.of(body));
+        return new Evidence.HiddenLock(
+                accept, new Message.SignedStopData(flaw == 8 ? unsigned(report, voter) : report, body));
+    }
+
+    private Evidence forgery(Voter voter, Slot slot, int flaw, EnvelopeSigner client) {
+        ByteString payload = ByteString.copyFrom(new byte[flaw == 1 ? Limits.ACCUSATION_BYTES_MAX : 1]);
+        Batch batch = Batch.of(List.of(
+                client.sign(1, 1, List.of(new RequestedOperation(Mount.FIRST_TAG, payload))), digest().bytes()));
+        Vote own = voter.sign(
+                flaw == 2 ? SignedKind.WRITE : SignedKind.PROPOSE, slot, flaw == 3 ? digest() : batch.digest());
+        Vote proposal = flaw == 4 ? pieces.vote().orElse(own) : flaw == 5 ? unsigned(own, voter) : own;
+        return new Evidence.ForgedEnvelope(proposal, batch, flaw == 6 ? 1 + random.below(2) : 0);
+    }
+
+    private static Identity posingAs(ClientId victim, Identity signer) {
+        return new Identity() {
+            @Override
+            public ClientId id() {
+                return victim;
+            }
+
+            @Override
+            public ByteString sign(ByteString message) {
+                return signer.sign(message);
+            }
+        };
+    }
+
+    private SignedReply reply(Identity signer, Membership keys, BatchExecutor group) {
+        Optional<SignedReply> seen = pieces.reply();
+        if (seen.isPresent() && onceIn(2)) {
+            return altered(seen.get(), signer, keys, group);
+        }
+        Attestation.Builder batch = Attestation.newBuilder()
+                .setGroup(keys.group().bytes())
+                .setHistory(
+                        keys.history().equals(keys.group())
+                                ? ByteString.EMPTY
+                                : keys.history().bytes())
+                .setReplica(replicaId(signer, group.configurations().newest()))
+                .setSequence(sequence(group))
+                .setChainHead(digest().bytes());
+        if (onceIn(2)) {
+            alter(batch, keys, group);
+        }
+        ByteString leaf = Leaf.newBuilder()
+                .setReply(EnvelopeReply.getDefaultInstance())
+                .build()
+                .toByteString();
+        return SignedReplies.alone(signer, batch, onceIn(8) ? ByteString.EMPTY : leaf);
+    }
+
+    /** A true reply as it is, with another leaf, or with one other field under the old or the signer's signature. */
+    private SignedReply altered(SignedReply truth, Identity signer, Membership keys, BatchExecutor group) {
+        try {
+            Attestation.Builder batch = SignedReplies.attestationOf(truth).toBuilder();
+            int how = random.below(5);
+            if (how <= 1) {
+                return how == 0 ? truth : truth.toBuilder().clearLeaf().build();
+            } else if (how > 2) {
+                batch.setReplica(replicaId(signer, group.configurations().newest()));
+            }
+            alter(batch, keys, group);
+            ByteString attestation = batch.build().toByteString();
+            return truth.toBuilder()
+                    .setAttestation(attestation)
+                    .setSignature(how == 2 ? truth.getSignature() : SignedReplies.sign(signer, attestation))
+                    .build();
+        } catch (InvalidProtocolBufferException e) {
+            return truth; // A faulty replica has made it.
+        }
+    }
+
+    private void alter(Attestation.Builder batch, Membership keys, BatchExecutor group) {
+        switch (random.below(FLAWS)) {
+            case 0 -> batch.setGroup(digest().bytes());
+            case 1 ->
+                batch.setHistory(
+                        onceIn(2) ? ByteString.EMPTY : otherHistory(keys).bytes());
+            case 2 -> batch.setHistory(digest().bytes().substring(onceIn(4) ? 1 : 0));
+            case 3 -> batch.setSequence(onceIn(2) ? 0 : sequence(group));
+            case 4 -> batch.setChainHead(digest().bytes().substring(onceIn(4) ? 1 : 0));
+            case 5 -> batch.setRoot(digest().bytes());
+            case 6 ->
+                batch.setReplica(
+                        random.below(group.configurations().newest().members().lastKey() + 2));
+            default -> batch.setLeafCount(batch.getLeafCount() + 1);
+        }
+    }
+}

@@ -1,0 +1,353 @@
+package org.kingcobra.sim.internal.core;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.wire.AnnouncementProto;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.internal.actors.CoreDraws;
+import org.kingcobra.sim.internal.actors.Pieces;
+import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.random.RandomStream;
+
+/**
+ * All who send commands in a {@link CoreRun}: replicas, holders of the authority, clients and former ones. The core's
+ * rules must hold for any number of faulty keys, so every key both does its duty and breaks the rules.
+ */
+final class CoreActors {
+    /** A quarter of the lifetime of an approval, so that time lands exactly on its end. */
+    private static final long LONG_STEP_MICROS = TimeUnit.HOURS.toMicros(6);
+
+    private static final int APPROVALS_IN_A_BURST = 66;
+    private static final int STARTS_IN_A_BURST = 16;
+    private static final int INSTANCES = 7;
+    private static final List<Integer> WEIGHTS = List.of(0, 1, 1, 2, 5);
+
+    private final CoreGroup group;
+    private final RandomStream random;
+    private final Pieces pieces;
+    private final CoreDraws draws;
+    private final BatchExecutor executor;
+    private final Consumer<Envelope> network;
+    /** Each run has much of a few moves and verbs (Groce et al., "Swarm testing", ISSTA 2012). */
+    private final List<Runnable> moves = new ArrayList<>();
+
+    private final List<AuthorityCommandProto.CommandCase> verbs = new ArrayList<>();
+    private final List<AuthorityCommandProto> recentOrders = new ArrayList<>();
+    private final Map<ClientInstance, Long> nextNumbers = new TreeMap<>();
+    private Optional<ClientId> registrar = Optional.empty();
+    private long clockMicros = LONG_STEP_MICROS;
+
+    /** @param network takes each signed envelope */
+    CoreActors(CoreGroup group, RandomStream random, BatchExecutor executor, Consumer<Envelope> network) {
+        this.group = group;
+        this.random = random;
+        this.executor = executor;
+        this.network = network;
+        this.pieces = new Pieces(random);
+        this.draws = new CoreDraws(random, pieces, () -> group.keys, group::newKey);
+        group.clients.forEach(client -> pieces.add(client.id()));
+        group.genesis.authorityKeys().forEach(pieces::add);
+        List<Runnable> all = List.of(
+                this::doDuties,
+                this::govern,
+                this::misbehave,
+                this::readClocks,
+                this::announce,
+                this::accuse,
+                this::conspire,
+                this::call,
+                this::crowd,
+                this::govern,
+                this::doDuties);
+        moves.addAll(all.subList(0, 3));
+        all.forEach(move -> moves.addAll(Collections.nCopies(random.pick(WEIGHTS), move)));
+        for (AuthorityCommandProto.CommandCase verb : AuthorityCommandProto.CommandCase.values()) {
+            boolean isRich = verb == AuthorityCommandProto.CommandCase.RECONFIGURE;
+            verbs.addAll(Collections.nCopies(isRich ? 1 + 3 * random.pick(WEIGHTS) : random.pick(WEIGHTS), verb));
+        }
+    }
+
+    private boolean onceIn(int times) {
+        return random.below(times) == 0;
+    }
+
+    /** Signs the envelopes that may enter the next batch. */
+    void act() {
+        if (!executor.hasServices() && onceIn(4)) {
+            announce();
+        }
+        for (int i = random.below(3); i > 0; i--) {
+            random.pick(moves).run();
+        }
+    }
+
+    /** Keeps one member's true reply to a batch, which anybody may then misuse. */
+    void see(Execution batch) {
+        if (!batch.leaves().isEmpty()) {
+            Identity member = member(newest());
+            ByteString attestation = SignedReplies.attestation(
+                    group.genesis, group.keys.history(), newest().replicaIdOf(member.id()), batch);
+            pieces.add(SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(member, attestation)));
+        }
+    }
+
+    private Configuration newest() {
+        return executor.configurations().newest();
+    }
+
+    private Configuration recentConfiguration() {
+        long number = newest().number() - (onceIn(4) ? random.below(4) : 0);
+        return executor.configurations().numbered(Math.max(0, number)).orElseThrow();
+    }
+
+    private Identity member(Configuration configuration) {
+        return group.identity(
+                random.pick(List.copyOf(configuration.members().values())).key());
+    }
+
+    private List<Identity> someMembers(int outOfFour) {
+        List<Identity> some = new ArrayList<>();
+        for (Member member : newest().members().values()) {
+            if (random.below(4) < outOfFour) {
+                some.add(random.below(some.size() + 1), group.identity(member.key()));
+            }
+        }
+        return some;
+    }
+
+    /** A present or former member, holder of the authority or registrar, or a client. */
+    private Identity anybody() {
+        return switch (random.below(6)) {
+            case 0 -> random.pick(group.clients);
+            case 1 ->
+                group.identity(random.pick(
+                        recentConfiguration().authority().orElseThrow().keys()));
+            case 2 -> registrar.map(group::identity).orElseGet(() -> random.pick(group.clients));
+            default -> member(recentConfiguration());
+        };
+    }
+
+    /** Some members do what the state asks of a correct replica. */
+    private void doDuties() {
+        for (Identity member : someMembers(1 + random.below(4))) {
+            executor.toEndorse(member.id())
+                    .map(executor.configurations()::statement)
+                    .map(statement -> executor.proposalLacksConsent() ? statement.bytes() : member.sign(statement))
+                    .ifPresent(given -> send(member, CoreModel.parse(CoreCommands.endorse(given))));
+            executor.toConfirm(member.id()).ifPresent(command -> send(member, CoreModel.parse(command)));
+            int replicaId = newest().replicaIdOf(member.id());
+            if (newest().isStandby(replicaId)
+                    && (executor.rankToTakeOver(member.id()).isPresent() || onceIn(8))) {
+                send(member, draws.of(HostCommand.CommandCase.TAKE_OVER, member, executor));
+            }
+            boolean isVacant =
+                    executor.newestMembership().nonces().get(replicaId).equals(Roster.VACANT.bytes());
+            if (onceIn(isVacant ? 3 : 30)) {
+                send(member, draws.of(HostCommand.CommandCase.REJOIN, member, executor));
+            }
+        }
+    }
+
+    /** One key sends up to three commands, often of one kind. */
+    private void misbehave() {
+        Identity sender = anybody();
+        List<HostCommand> commands = new ArrayList<>(List.of(draws.any(sender, executor)));
+        HostCommand.CommandCase kind = commands.get(0).getCommandCase();
+        boolean isBurst = kind == HostCommand.CommandCase.STARTED && onceIn(2);
+        for (int i = isBurst ? STARTS_IN_A_BURST - 1 : random.below(3); i > 0; i--) {
+            commands.add(isBurst || onceIn(2) ? draws.of(kind, sender, executor) : draws.any(sender, executor));
+        }
+        send(sender, commands);
+    }
+
+    /** Many members send the same command of a replica, right or wrong. */
+    private void conspire() {
+        HostCommand.CommandCase kind = random.pick(List.of(
+                HostCommand.CommandCase.CONFIRM_CONVICTED,
+                HostCommand.CommandCase.ENDORSE,
+                HostCommand.CommandCase.REJOIN));
+        HostCommand same = draws.of(kind, member(newest()), executor);
+        boolean signsAnew = kind == HostCommand.CommandCase.ENDORSE && onceIn(2);
+        someMembers(1 + random.below(4))
+                .forEach(member -> send(member, signsAnew ? draws.of(kind, member, executor) : same));
+    }
+
+    private void readClocks() {
+        clockMicros += onceIn(2) ? LONG_STEP_MICROS * (1 + random.below(2)) : 0;
+        for (Identity member : someMembers(1 + random.below(4))) {
+            long micros =
+                    clockMicros + (onceIn(4) ? random.pick(List.of(-1L, 1L, -LONG_STEP_MICROS, LONG_STEP_MICROS)) : 0);
+            send(member, CoreModel.parse(CoreCommands.clockReading(micros)));
+        }
+    }
+
+    /** Only the first replica announces code that the executor lacks, so no quorum puts that in force. */
+    private void announce() {
+        int ahead = executor.hasServices() ? random.below(3) : 1 + random.below(2);
+        AnnouncementProto release = draws.announcement(executor, ahead);
+        for (Identity member : someMembers(1 + random.below(5))) {
+            AnnouncementProto own = onceIn(5) ? draws.announcement(executor, ahead) : release;
+            if (member.id().equals(group.genesis.replicas().get(0)) && onceIn(3)) {
+                sign(
+                        member,
+                        0,
+                        List.of(operationOf(HostCommand.newBuilder()
+                                .setAnnounce(draws.alien(own))
+                                .build())));
+            } else {
+                send(member, HostCommand.newBuilder().setAnnounce(own).build());
+            }
+        }
+    }
+
+    private void accuse() {
+        send(
+                anybody(),
+                HostCommand.newBuilder()
+                        .setAccuse(draws.accusation(member(recentConfiguration()), executor))
+                        .build());
+    }
+
+    /** Some holders approve a new command, or one that others have approved or executed before. */
+    private void govern() {
+        Authority authority =
+                (onceIn(8) ? recentConfiguration() : newest()).authority().orElseThrow();
+        List<ClientId> holders = new ArrayList<>(authority.keys());
+        if (onceIn(60)) {
+            approveMany(group.identity(random.pick(holders)));
+            return;
+        }
+        AuthorityCommandProto order = nextOrder();
+        HostCommand command = HostCommand.newBuilder().setAuthority(order).build();
+        if (registrar.isPresent() && onceIn(order.hasPermit() || order.hasRevoke() ? 3 : 12)) {
+            send(group.identity(registrar.get()), command);
+            return;
+        }
+        for (int i = onceIn(2) ? authority.threshold() : 1 + random.below(holders.size()); i > 0; i--) {
+            send(
+                    group.identity(
+                            onceIn(10) ? random.pick(authority.keys()) : holders.remove(random.below(holders.size()))),
+                    command);
+        }
+    }
+
+    private AuthorityCommandProto nextOrder() {
+        if (!recentOrders.isEmpty() && onceIn(3)) {
+            AuthorityCommandProto again = random.pick(recentOrders);
+            return onceIn(4)
+                    ? again
+                    : again.toBuilder().setConfiguration(newest().number()).build();
+        }
+        AuthorityCommandProto order = draws.verb(random.pick(verbs), executor);
+        if (order.getClientPolicy().getRegistrar().size() == ClientId.BYTES
+                && order.getClientPolicy().getDepositService() < 3) {
+            registrar = Optional.of(new ClientId(order.getClientPolicy().getRegistrar()));
+        }
+        recentOrders.add(order);
+        if (recentOrders.size() > 4) {
+            recentOrders.remove(0);
+        }
+        return order;
+    }
+
+    private void approveMany(Identity holder) {
+        List<RequestedOperation> permits = Stream.generate(group::newKey)
+                .limit(APPROVALS_IN_A_BURST)
+                .map(key -> new RequestedOperation(
+                        CoreCommands.TAG, AuthorityCommands.permit(key).in(newest().number())))
+                .toList();
+        sign(holder, 0, permits);
+    }
+
+    /** An instance calls a service. Its numbers repeat, conflict, leave gaps and go back. */
+    private void call() {
+        Identity client = onceIn(6) ? anybody() : random.pick(group.clients);
+        long instance = group.clients.contains(client) ? random.below(1 + random.below(INSTANCES)) : 0;
+        List<RequestedOperation> operations = new ArrayList<>();
+        for (int i = 1 + random.below(3); i > 0; i--) {
+            int bytes = group.hasScarceMemory() ? random.below(2) * 300 : onceIn(6) ? 1 : 0;
+            operations.add(
+                    new RequestedOperation(onceIn(4) ? 1 + random.below(3) : 1, ByteString.copyFrom(new byte[bytes])));
+        }
+        long next = nextNumber(new ClientInstance(client.id(), instance));
+        long first = onceIn(30)
+                ? Limits.operationMax(executor.sequence() + 1) - random.below(3)
+                : Math.max(1, next + (onceIn(2) ? 0 : random.below(10) - 7));
+        sign(client, instance, first, Math.max(1, first - random.pick(List.of(0, 2, 8, 30))), operations);
+    }
+
+    /** New keys, or new instances of one key, fill the client table. */
+    private void crowd() {
+        Identity client = random.pick(group.clients);
+        boolean hasOneKey = onceIn(2);
+        for (int i = 1 + random.below(4); i > 0; i--) {
+            Identity sender = hasOneKey ? client : group.identity(group.newKey());
+            sign(sender, random.nextLong(), List.of(new RequestedOperation(Mount.FIRST_TAG, ByteString.EMPTY)));
+        }
+    }
+
+    private static RequestedOperation operationOf(HostCommand command) {
+        return new RequestedOperation(CoreCommands.TAG, command.toByteString());
+    }
+
+    private void send(Identity sender, HostCommand command) {
+        send(sender, List.of(command));
+    }
+
+    private void send(Identity sender, List<HostCommand> commands) {
+        commands.forEach(pieces::add);
+        sign(sender, 0, commands.stream().map(CoreActors::operationOf).toList());
+    }
+
+    /** An instance counts on until its numbers have expired, and then asks for a fresh one. */
+    private long nextNumber(ClientInstance sender) {
+        long next = nextNumbers.getOrDefault(sender, 1L);
+        Envelope probe = new Envelope(
+                ByteString.EMPTY,
+                Digest.ZERO,
+                sender,
+                next,
+                next,
+                List.of(operationOf(HostCommand.getDefaultInstance())));
+        return executor.isSpent(probe) && !onceIn(5) ? executor.firstFreeOperation(sender.client()) : next;
+    }
+
+    /** The floor is sometimes lower, so that an envelope that the leader has held back can still be executed. */
+    private void sign(Identity sender, long instance, List<RequestedOperation> operations) {
+        long first = nextNumber(new ClientInstance(sender.id(), instance));
+        sign(sender, instance, first, onceIn(2) ? Math.max(1, first - STARTS_IN_A_BURST) : first, operations);
+    }
+
+    private void sign(Identity sender, long instance, long first, long floor, List<RequestedOperation> operations) {
+        nextNumbers.merge(new ClientInstance(sender.id(), instance), first + operations.size(), Math::max);
+        ByteString bytes = new EnvelopeSigner(group.genesis.groupId(), sender, instance).sign(first, floor, operations);
+        network.accept(group.envelopes.check(bytes).toOptional().orElseThrow());
+    }
+}

@@ -1,0 +1,151 @@
+package org.kingcobra.sim.internal.core;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
+import org.kingcobra.sim.random.RandomStream;
+
+/** The keys, limits and services of a group that exists as executors only. All are drawn from the seed. */
+final class CoreGroup {
+    /** The tags of the services. One more tag is unknown. */
+    static final ImmutableSortedSet<Integer> TAGS = ImmutableSortedSet.of(1, 2);
+
+    private static final int VERSIONS_MAX = 12;
+    private static final int CLIENTS = 4;
+    private static final int PAGE_BYTES = 1024;
+    private static final long AMPLE_BYTES = 256L << 20;
+    private static final long SCARCE_BYTES = 8 << 10;
+
+    final Genesis genesis;
+    final Membership keys;
+    final ExecutionLimits rules;
+    final CheckedEnvelopes envelopes;
+    final List<Identity> clients = new ArrayList<>();
+
+    private final SimKeys signatures;
+    private final Map<ClientId, Identity> identities = new TreeMap<>();
+
+    CoreGroup(long seed, int replicas) {
+        RandomStream random = RandomStream.named(seed, "core group");
+        signatures = new SimKeys(random);
+        List<ClientId> holders = newKeys(random.pick(List.of(1, 2, 3, 3, 4)));
+        genesis = new Genesis(
+                        Digest.hasher().add(seed).digest().bytes(),
+                        newKeys(replicas + random.pick(List.of(0, 0, 1, 3, 3))),
+                        holders,
+                        1 + random.below(Math.min(3, holders.size())))
+                .withStandbys(newKeys(random.below(4)));
+        Digest history = random.below(2) == 0
+                ? genesis.groupId()
+                : Digest.of(genesis.groupId().bytes());
+        keys = Membership.first(ConfigurationChain.of(genesis), signatures).inHistory(history);
+        envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), signatures));
+        int window = random.pick(List.of(1, 2, 4));
+        rules = new ExecutionLimits(
+                window,
+                window + random.below(4),
+                random.pick(List.of(16, 20, 1_000)),
+                random.below(8) == 0 ? SCARCE_BYTES : AMPLE_BYTES,
+                PAGE_BYTES);
+        newKeys(CLIENTS).forEach(key -> clients.add(identity(key)));
+    }
+
+    /** Whether the client table must forget results. The model of that table then does not apply. */
+    boolean hasScarceMemory() {
+        return rules.rememberedBytesMax() == SCARCE_BYTES;
+    }
+
+    private List<ClientId> newKeys(int count) {
+        return Stream.generate(this::newKey).limit(count).toList();
+    }
+
+    ClientId newKey() {
+        Identity identity = signatures.identity("key");
+        identities.put(identity.id(), identity);
+        return identity.id();
+    }
+
+    Identity identity(ClientId key) {
+        return requireNonNull(identities.get(key));
+    }
+
+    BatchExecutor newExecutor(Genesis of) {
+        List<Mount> mounts = TAGS.stream()
+                .map(tag -> new Mount(tag, "counter" + tag, Counter::new).withVersions(1, VERSIONS_MAX))
+                .toList();
+        return BatchExecutor.upgradable(of, envelopes, mounts, rules, signatures)
+                .inHistory(keys.history());
+    }
+
+    /** An executor that has only the state of another, as after a restart or a state transfer. */
+    BatchExecutor restored(Genesis of, StateImage state) throws MalformedStateException {
+        BatchExecutor executor = newExecutor(of);
+        executor.restore(state.copy());
+        return executor;
+    }
+
+    /** Each key has a fixed deposit, from 0 to 2. */
+    static long depositOf(ClientId key) {
+        return Math.floorMod(key.key().byteAt(0), 3);
+    }
+
+    /** The answer to a service's command. It repeats the payload, so that results take memory. */
+    static Reply answer(int version, long count, ByteString payload) {
+        return Reply.done(
+                ByteString.copyFromUtf8(count + " in version " + version).concat(payload));
+    }
+
+    /** Counts its commands. Each version may bring one more collection. */
+    private static final class Counter implements Service {
+        private final StateSpace space;
+        private final ReplicatedCell<Long> count;
+
+        Counter(StateSpace space) {
+            this.space = space;
+            this.count = space.cell("count", Codec.LONG, 0L);
+            for (char name = 'd'; name < 'h'; name++) {
+                space.cell(String.valueOf(name), Codec.LONG, 0L);
+            }
+        }
+
+        @Override
+        public Reply apply(Ordered command, Context context) {
+            count.set(count.get() + 1);
+            return answer(space.version(), count.get(), command.payload());
+        }
+
+        /** It writes, as a careless service might. The executor must undo that. */
+        @Override
+        public long deposit(ClientId client) {
+            count.set(count.get() + 1);
+            return depositOf(client);
+        }
+    }
+}

@@ -1,0 +1,260 @@
+package org.kingcobra.sim.internal.core;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.protobuf.TextFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.ExecutionChecks;
+import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.report.SimReport.Marks;
+import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Scenario;
+
+/**
+ * One schedule of the workload {@value #WORKLOAD}. It has as many batches as a client of the scenario has operations,
+ * and ignores the scenario's faults. One executor runs them all, and a second is restarted from its own state at times.
+ */
+public final class CoreRun {
+    /** The name that replay strings and the command line use. */
+    public static final String WORKLOAD = "core";
+
+    private static final int BATCHES = 300;
+    private static final int ONE_IN_IS_OLD = 64;
+    /** The group judges replies of 16,384 batches, so an old one begins to forget them within the schedule. */
+    private static final int OLD_BATCHES = (1 << 14) - BATCHES / 6;
+
+    private static final int ORDERED_KEPT = 64;
+    private static final int RESTART_EVERY = 24;
+    private static final int COPY_EVERY = 100;
+    private static final int SHOWN_COMMANDS = 8;
+    private static final int SHOWN_CHARACTERS_MAX = 200;
+
+    /** A command and its reply, for the report. */
+    private record Line(long sequence, OperationId id, RequestedOperation operation, Reply reply) {
+        @Override
+        public String toString() {
+            String command = operation.service() == CoreCommands.TAG
+                    ? TextFormat.printer()
+                            .printToString(CoreModel.parse(operation.payload()))
+                            .replaceAll("\\s+", " ")
+                            .strip()
+                    : "a command of service " + operation.service();
+            return "batch " + sequence + ", operation " + id.number() + " of " + id.client() + ": " + reply.statusName()
+                    + " for " + Ascii.truncate(command, SHOWN_CHARACTERS_MAX, "...");
+        }
+    }
+
+    private final Scenario scenario;
+    private final RandomStream random;
+    private final CoreGroup group;
+    private final BatchExecutor executor;
+    private final CoreModel model;
+    private final Violations findings = new Violations();
+    private final ExecutionChecks checks;
+    private final SpentEnvelopes spent;
+    private final CoreCopies copies;
+    private final CoreActors actors;
+    private final List<Envelope> pending = new ArrayList<>();
+    private final List<Envelope> ordered = new ArrayList<>();
+    private final List<Line> lines = new ArrayList<>();
+    private BatchExecutor restarted;
+
+    public CoreRun(Scenario scenario) {
+        this.scenario = scenario;
+        this.random = RandomStream.named(scenario.seed(), "core order");
+        this.group = new CoreGroup(scenario.seed(), scenario.replicas());
+        this.executor = group.newExecutor(group.genesis);
+        this.restarted = group.newExecutor(group.genesis);
+        this.model = new CoreModel(() -> group.keys, group.rules, (tag, key) -> CoreGroup.depositOf(key));
+        this.checks = new ExecutionChecks(
+                group.keys.configuration(),
+                group.rules,
+                new ExecutionChecks.Models(model, CoreGroup.TAGS, new Counts()),
+                findings);
+        this.spent = new SpentEnvelopes(group, this::violate);
+        this.copies = new CoreCopies(group, this::violate);
+        this.actors = new CoreActors(group, RandomStream.named(scenario.seed(), "core actors"), executor, this::signed);
+    }
+
+    /** The scenario of a seed. The group begins with this many voters, or with a few more. */
+    public static Scenario scenario(long seed, int replicas) {
+        return Scenario.builder()
+                .replicas(replicas)
+                .seed(seed)
+                .workload(WORKLOAD)
+                .load(new ClientLoad(1, BATCHES, 1, 0))
+                .build();
+    }
+
+    /** Runs the schedule to its end, or to its first violation. Call it once. */
+    @SuppressWarnings("IllegalCatch") // A bug in the executor may throw anything.
+    public SimReport run() {
+        try {
+            if (random.below(ONE_IN_IS_OLD) == 0) {
+                age();
+            }
+            for (int i = 0; i < scenario.load().operationsPerClient() && findings.list().isEmpty() && hasRoom(); i++) {
+                step();
+            }
+            copies.checkRecovery(executor, ordered);
+        } catch (MalformedStateException e) {
+            violate("I1", "an executor cannot restore its own state: " + e.getMessage());
+        } catch (UnfitServicesException e) {
+            violate("I22", "a version that only one replica has announced is in force: " + e.getMessage());
+        } catch (RuntimeException | BrokenInvariantError e) {
+            violate("I0", "library bug: " + e + " at " + Iterables.getFirst(List.of(e.getStackTrace()), null));
+        }
+        return report();
+    }
+
+    /** A single voter is a quorum for any announcement, and members that fill the client table cannot be evicted. */
+    private boolean hasRoom() {
+        Configuration newest = executor.configurations().newest();
+        return newest.voters().size() > 1 && newest.members().size() + 2 < group.rules.clientsMax();
+    }
+
+    private void age() throws MalformedStateException {
+        while (executor.sequence() < OLD_BATCHES) {
+            checks.executed(List.of(), executor.apply(new DecidedBatch(executor.sequence() + 1, List.of())), executor);
+        }
+        restarted = group.restored(group.genesis, executor.snapshot());
+    }
+
+    private void signed(Envelope envelope) {
+        checks.signed(envelope);
+        spent.watch(envelope, executor);
+        pending.add(envelope);
+    }
+
+    private void step() throws MalformedStateException {
+        actors.act();
+        List<Envelope> envelopes = nextBatch();
+        DecidedBatch batch = new DecidedBatch(
+                executor.sequence() + 1,
+                Lists.transform(envelopes, Envelope::bytes),
+                Lists.transform(envelopes, Envelope::digest));
+        Configuration deciding = executor.configuration();
+        Execution execution = executor.apply(batch, (id, operation, reply) -> {
+            lines.add(new Line(batch.sequence(), id, operation, reply));
+            spent.executed(id, reply);
+            if (reply.isDone()
+                    && operation.service() == CoreCommands.TAG
+                    && CoreModel.parse(operation.payload()).hasStarted()) {
+                copies.started(deciding.replicaIdOf(id.client()), batch.sequence());
+            }
+        });
+        execution.failures().forEach(failure -> violate("I0", "library bug: " + failure.thrown()));
+        if (!group.hasScarceMemory()) {
+            checks.executed(batch.envelopes(), execution, executor);
+        }
+        actors.see(execution);
+        followAfterRestarts(batch, execution);
+        spent.check(random.below(2) == 0 ? executor : restarted, random);
+        if (random.below(COPY_EVERY) == 0) {
+            copies.take(executor, random);
+        } else if (random.below(4) == 0) {
+            copies.check(executor);
+        }
+    }
+
+    /** The leader holds some envelopes back, swaps some, and proposes old ones again. */
+    private List<Envelope> nextBatch() {
+        List<Envelope> batch = new ArrayList<>();
+        boolean holdsBack = random.below(3) == 0;
+        for (Envelope envelope : List.copyOf(pending)) {
+            if (!holdsBack || random.below(2) == 0) {
+                pending.remove(envelope);
+                batch.add(random.below(6) == 0 ? random.below(batch.size() + 1) : batch.size(), envelope);
+            }
+        }
+        if (!ordered.isEmpty() && random.below(3) == 0) {
+            batch.add(random.below(batch.size() + 1), random.pick(ordered));
+        }
+        for (Envelope envelope : batch) {
+            if (ordered.size() == ORDERED_KEPT) {
+                ordered.remove(random.below(ORDERED_KEPT));
+            }
+            ordered.add(envelope);
+        }
+        return batch;
+    }
+
+    private void followAfterRestarts(DecidedBatch batch, Execution expected) throws MalformedStateException {
+        boolean restarts = random.below(RESTART_EVERY) == 0;
+        if (!restarted.apply(batch).chainHead().equals(expected.chainHead())
+                || (restarts && !restarted.stateRoots().equals(executor.stateRoots()))) {
+            violate("I1", "an executor that was restored from its own state has other answers or another state");
+        } else if (restarts) {
+            restarted = group.restored(group.genesis, restarted.snapshot());
+        }
+    }
+
+    private void violate(String invariant, String what) {
+        findings.add(new Violation(invariant, executor.sequence(), Violation.NOWHERE, executor.sequence(), what));
+    }
+
+    private SimReport report() {
+        List<String> last = lines.subList(Math.max(0, lines.size() - SHOWN_COMMANDS), lines.size()).stream()
+                .filter(unused -> !findings.list().isEmpty())
+                .map(Line::toString)
+                .toList();
+        Marks marks = new Marks();
+        checks.refusals().forEach(marks::refuse);
+        return new SimReport(
+                scenario,
+                findings.list().stream()
+                        .limit(1)
+                        .map(first -> new Violation(
+                                first.invariant(), 0, Violation.NOWHERE, first.sequence(), first.what(), last))
+                        .toList(),
+                executor.chainHead(),
+                marks,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                0,
+                lines.size());
+    }
+
+    /** The model of the services. */
+    private final class Counts implements Model {
+        private final Map<Integer, Long> counts = new TreeMap<>();
+
+        @Override
+        public Optional<Reply> apply(int service, Ordered command) {
+            int version = model.version(service);
+            return Optional.of(
+                    version == 0
+                            ? Reply.refused(CoreStatus.UNKNOWN_SERVICE)
+                            : CoreGroup.answer(version, counts.merge(service, 1L, Long::sum), command.payload()));
+        }
+
+        @Override
+        public boolean exhaustsBatches() {
+            return true;
+        }
+    }
+}

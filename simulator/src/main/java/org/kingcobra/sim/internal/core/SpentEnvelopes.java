@@ -1,0 +1,107 @@
+package org.kingcobra.sim.internal.core;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.random.RandomStream;
+
+/**
+ * Watches envelopes become spent. No operation is executed twice (I3). A voter judges an envelope by the state one
+ * window before its batch, however far it has executed since (I18).
+ */
+final class SpentEnvelopes {
+    private static final int WATCHED_MAX = 12;
+
+    /** An envelope that was not spent when the watch began, and the first batch after which it was. */
+    private static final class Watched {
+        final Envelope envelope;
+        long spentAfter = Long.MAX_VALUE;
+
+        Watched(Envelope envelope) {
+            this.envelope = envelope;
+        }
+    }
+
+    private final CoreGroup group;
+    private final BiConsumer<String, String> violate;
+    private final Set<OperationId> executed = new TreeSet<>();
+    private final ArrayDeque<Watched> watched = new ArrayDeque<>();
+
+    /** @param violate takes an invariant and the description of its breach */
+    SpentEnvelopes(CoreGroup group, BiConsumer<String, String> violate) {
+        this.group = group;
+        this.violate = violate;
+    }
+
+    void executed(OperationId operation, Reply reply) {
+        if (!reply.is(CoreStatus.CHANGE_PENDING) && !executed.add(operation)) {
+            violate.accept(
+                    "I3", "operation " + operation.number() + " of " + operation.client() + " is executed again");
+        }
+    }
+
+    void watch(Envelope envelope, BatchExecutor executor) {
+        if (!executor.isSpent(envelope)) {
+            watched.add(new Watched(envelope));
+        }
+        if (watched.size() > WATCHED_MAX) {
+            watched.remove();
+        }
+    }
+
+    /** Asks for the verdicts on the next batch, and on one that follows within the window. */
+    void check(BatchExecutor executor, RandomStream random) {
+        long sequence = executor.sequence();
+        BatchValidation validation = new BatchValidation(group.envelopes, () -> executor);
+        for (Watched each : watched) {
+            Envelope envelope = each.envelope;
+            String name = "operation " + envelope.firstOperation() + " of " + envelope.client();
+            if (executor.isSpent(envelope)) {
+                each.spentAfter = Math.min(each.spentAfter, sequence);
+            } else if (each.spentAfter < sequence || isExecuted(envelope)) {
+                violate.accept("I3", name + " was executed or had expired, and can be ordered again");
+            }
+            long judged = sequence + 1 + random.below(group.rules.window());
+            boolean isValid = each.spentAfter > judged - group.rules.window()
+                    && envelope.end() - 1 <= Limits.operationMax(judged)
+                    && (executor.configuration().replicaIdOf(envelope.client()) < 0 || fitsReplica(envelope));
+            Validation.Verdict verdict =
+                    validation.judge(Batch.of(List.of(envelope.bytes()), List.of(envelope.digest())), judged);
+            if (isValid != (verdict == Validation.Verdict.VALID)) {
+                violate.accept("I18", "a batch with " + name + " is " + verdict + " at sequence " + judged);
+            }
+        }
+    }
+
+    private boolean isExecuted(Envelope envelope) {
+        return IntStream.range(0, envelope.operations().size())
+                .mapToObj(envelope::operationId)
+                .allMatch(executed::contains);
+    }
+
+    private static boolean fitsReplica(Envelope envelope) {
+        List<RequestedOperation> operations = envelope.operations();
+        return envelope.sender().id() == 0
+                && envelope.bytes().size() <= Limits.REPLICA_ENVELOPE_BYTES_MAX
+                && operations.size() <= Limits.REPLICA_ENVELOPE_OPERATIONS_MAX
+                && operations.stream().allMatch(CoreModel::isOfReplicas)
+                && operations.stream()
+                                .filter(each -> CoreModel.parse(each.payload()).hasClockReading())
+                                .count()
+                        <= 1;
+    }
+}

@@ -1,0 +1,287 @@
+package org.kingcobra.sim.internal.model;
+
+import static org.kingcobra.sim.internal.model.CoreRefusal.require;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.TextFormat;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.ReconfigureProto;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.Codec;
+
+/**
+ * Predicts the reply to each core command, and the group's own state after each batch. Each command first passes all
+ * its guards, and only then changes the state, so the model needs no journal.
+ */
+public final class CoreModel {
+    /** The invariant that a difference from this model violates. */
+    public static final String INVARIANT = "I28";
+
+    /**
+     * A core command in its place in the order.
+     *
+     * @param isLatest whether no operation of its instance with a higher number was executed before
+     * @param isAtFloor whether all lower numbers of its instance have expired
+     * @param nowMicros agreed time
+     */
+    public record Step(long sequence, ClientId sender, boolean isLatest, boolean isAtFloor, long nowMicros) {}
+
+    /**
+     * The reply that a command must have.
+     *
+     * @param result empty if the model does not know it, such as the words of a refusal
+     */
+    public record Prediction(CoreStatus status, Optional<ByteString> result, Optional<CoreRefusal> refusal) {
+        private static final Prediction DONE = done(ByteString.EMPTY);
+
+        private static Prediction done(ByteString result) {
+            return new Prediction(CoreStatus.DONE, Optional.of(result), Optional.empty());
+        }
+
+        public boolean matches(Reply reply) {
+            return reply.is(status)
+                    && reply.effective() == refusal.isEmpty()
+                    && result.map(reply.result()::equals).orElse(true);
+        }
+
+        @Override
+        public String toString() {
+            return status
+                    + refusal.map(reason -> " for " + reason).orElse("")
+                    + result.filter(bytes -> !bytes.isEmpty())
+                            .map(bytes -> " '" + TextFormat.escapeBytes(bytes) + "'")
+                            .orElse("");
+        }
+    }
+
+    private final ModelMembers members;
+    private final ModelAuthority authority;
+    private final ModelEvidence evidence;
+    private final ModelConvictions convictions;
+    private final ModelVersions versions;
+    private final ToLongBiFunction<Integer, ClientId> deposits;
+    private final Set<CoreRefusal> fired = EnumSet.noneOf(CoreRefusal.class);
+    /** The kinds of commands that each key has had its turn for in this batch. */
+    private final Map<ClientId, Set<HostCommand.CommandCase>> turns = new TreeMap<>();
+
+    private boolean hasChanged = true;
+
+    /**
+     * A model of a group at its genesis.
+     *
+     * @param keys verifies signatures, and names the genesis and the history
+     * @param deposits a key's deposit in the service with a tag
+     */
+    public CoreModel(Supplier<Membership> keys, ExecutionLimits rules, ToLongBiFunction<Integer, ClientId> deposits) {
+        this.members = new ModelMembers(keys.get(), rules);
+        this.authority = new ModelAuthority(members);
+        this.evidence = new ModelEvidence(keys, members);
+        this.convictions = new ModelConvictions(members);
+        this.versions = new ModelVersions(members);
+        this.deposits = deposits;
+    }
+
+    /** The refusals that the model has predicted so far. */
+    public Set<CoreRefusal> fired() {
+        return fired;
+    }
+
+    /** The version of a service in the present batch; 0 if it is not in force. */
+    public int version(int tag) {
+        return versions.running(tag);
+    }
+
+    /** Whether the client policy admits this key now. */
+    public boolean serves(ClientId key) {
+        return authority.serves(key, (tag, client) -> version(tag) == 0 ? 0 : deposits.applyAsLong(tag, client));
+    }
+
+    /** Whether the operation passes any client policy: a replica of this batch keeps the group running with it. */
+    public boolean isDuty(long sequence, ClientId sender, RequestedOperation operation) {
+        return members.at(sequence).replicaIdOf(sender) >= 0
+                && isOfReplicas(operation)
+                && !parse(operation.payload()).hasAccuse();
+    }
+
+    /** Whether a replica's key may sign this operation. */
+    public static boolean isOfReplicas(RequestedOperation operation) {
+        return operation.service() == CoreCommands.TAG
+                && switch (parse(operation.payload()).getCommandCase()) {
+                    case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED, ACCUSE, CONFIRM_CONVICTED, TAKE_OVER ->
+                        true;
+                    default -> false;
+                };
+    }
+
+    /** The command, or one without content if the bytes are none. */
+    public static HostCommand parse(ByteString payload) {
+        try {
+            return HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), payload));
+        } catch (InvalidProtocolBufferException e) {
+            return HostCommand.getDefaultInstance();
+        }
+    }
+
+    /** The reply to a client that the policy does not admit. */
+    public Prediction notServed() {
+        return refused(CoreRefusal.CLIENT_IS_NOT_SERVED);
+    }
+
+    private Prediction refused(CoreRefusal refusal) {
+        fired.add(refusal);
+        return new Prediction(refusal.status(), Optional.empty(), Optional.of(refusal));
+    }
+
+    /** Executes a command. The result is empty if a service decides the reply. */
+    public Optional<Prediction> apply(Step step, HostCommand command) {
+        hasChanged |= !command.hasClockReading() && !command.hasRead();
+        try {
+            return Optional.ofNullable(predict(step, command));
+        } catch (CoreRefusal.BrokenRule broken) {
+            return Optional.of(refused(broken.refusal));
+        }
+    }
+
+    private @Nullable Prediction predict(Step step, HostCommand command) {
+        Configuration current = members.at(step.sequence());
+        switch (command.getCommandCase()) {
+            case CLOCK_READING -> {
+                require(ModelMembers.isVoter(current, step.sender()), CoreRefusal.READING_OF_NO_VOTER);
+                require(step.isLatest(), CoreRefusal.READING_OVERTAKEN);
+                require(takesTurn(step, command), CoreRefusal.SECOND_READING_IN_A_BATCH);
+            }
+            case STARTED -> require(current.replicaIdOf(step.sender()) >= 0, CoreRefusal.START_OF_NO_MEMBER);
+            case REJOIN -> members.rejoin(step, command.getRejoin().getNonce());
+            case ENDORSE -> {
+                require(takesTurn(step, command), CoreRefusal.SECOND_ENDORSEMENT_IN_A_BATCH);
+                members.endorse(step, command.getEndorse());
+            }
+            case ANNOUNCE -> {
+                require(members.isMember(step.sender()), CoreRefusal.ANNOUNCEMENT_OF_NO_MEMBER);
+                require(step.isLatest(), CoreRefusal.ANNOUNCEMENT_OVERTAKEN);
+                require(takesTurn(step, command), CoreRefusal.SECOND_ANNOUNCEMENT_IN_A_BATCH);
+                versions.announce(step.sender(), command.getAnnounce());
+            }
+            case CONFIRM_CONVICTED -> convictions.confirm(step, command.getConfirmConvicted());
+            case COMMAND_NOT_SET -> throw new CoreRefusal.BrokenRule(CoreRefusal.NO_CORE_COMMAND);
+            default -> {
+                return predictResult(step, command);
+            }
+        }
+        return Prediction.DONE;
+    }
+
+    private @Nullable Prediction predictResult(Step step, HostCommand command) {
+        return switch (command.getCommandCase()) {
+            case AUTHORITY -> govern(step, command.getAuthority());
+            case ACCUSE ->
+                Prediction.done(Codec.LONG.encode(convictions.convict(step, evidence.judge(command.getAccuse()))));
+            case TAKE_OVER -> {
+                convictions.takeOver(step, command.getTakeOver());
+                yield proposed();
+            }
+            case SEATING -> Prediction.done(members.status(step.sequence()));
+            case FAULT_RECORD ->
+                Prediction.done(RecordCodec.of(FaultRecord.class).encode(convictions.record()));
+            case EVIDENCE_OF -> Prediction.done(convictions.evidence(command.getEvidenceOf()));
+            case LINKS_AFTER -> new Prediction(CoreStatus.DONE, Optional.empty(), Optional.empty());
+            default -> null;
+        };
+    }
+
+    private Prediction proposed() {
+        return Prediction.done(Codec.LONG.encode(members.newest().number() + 1));
+    }
+
+    private boolean takesTurn(Step step, HostCommand command) {
+        return turns.computeIfAbsent(step.sender(), unused -> EnumSet.noneOf(HostCommand.CommandCase.class))
+                .add(command.getCommandCase());
+    }
+
+    private Prediction govern(Step step, AuthorityCommandProto command) {
+        if (!authority.approve(step, command, () -> effectOf(step, command))) {
+            return new Prediction(CoreStatus.APPROVAL_RECORDED, Optional.empty(), Optional.empty());
+        }
+        boolean proposes = command.hasAuthority()
+                || (command.hasReconfigure() && command.getReconfigure().getKind() != ReconfigureProto.Kind.WITHDRAW);
+        return proposes ? proposed() : Prediction.DONE;
+    }
+
+    private Runnable effectOf(Step step, AuthorityCommandProto command) {
+        return switch (command.getCommandCase()) {
+            case RECONFIGURE -> {
+                boolean pauses = command.getReconfigure().getKind() == ReconfigureProto.Kind.WITHDRAW
+                        && members.openTakeOver().isPresent();
+                yield both(members.reconfigure(command.getReconfigure()), pauses, convictions::pause);
+            }
+            case AUTHORITY -> {
+                ByteString own = step.sender().key();
+                boolean leaves = !command.getAuthority().getKeysList().contains(own);
+                yield both(members.transfer(command.getAuthority()), leaves, authority.permit(own));
+            }
+            case CLIENT_POLICY -> authority.serve(command.getClientPolicy(), tag -> version(tag) > 0);
+            case PERMIT -> authority.permit(command.getPermit());
+            case REVOKE -> authority.revoke(command.getRevoke());
+            case UPGRADE -> versions.order(command.getUpgrade(), step.sequence());
+            case LIFT -> convictions.lift(step, command.getLift());
+            case RESUME -> convictions::resume;
+            default -> throw new CoreRefusal.BrokenRule(CoreRefusal.APPROVAL_OF_NOTHING);
+        };
+    }
+
+    private static Runnable both(Runnable first, boolean hasSecond, Runnable second) {
+        return () -> {
+            first.run();
+            if (hasSecond) {
+                second.run();
+            }
+        };
+    }
+
+    /** Ends a batch. */
+    public void endBatch(Execution batch) {
+        long sequence = batch.sequence();
+        turns.clear();
+        evidence.executed(batch);
+        if (members.configurationBeginsAt(sequence)) {
+            convictions.count();
+        }
+        members.skip(convictions.toSkip(), sequence);
+        versions.endBatch(sequence);
+        hasChanged |= members.isChanging(sequence - 1);
+    }
+
+    /** The first difference from an executor after the same batch. It looks only if a command may have made one. */
+    public Optional<String> differenceFrom(BatchExecutor executor) {
+        Differences found = new Differences();
+        if (hasChanged) {
+            hasChanged = false;
+            members.compare(executor, found);
+            convictions.compare(executor, found);
+            versions.compare(executor, found);
+        }
+        return found.first();
+    }
+}

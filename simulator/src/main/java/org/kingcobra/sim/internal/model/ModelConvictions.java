@@ -1,0 +1,255 @@
+package org.kingcobra.sim.internal.model;
+
+import static org.kingcobra.sim.internal.model.CoreRefusal.require;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.LiftProto;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.GroupSize;
+
+/** The model of convictions and of their consequences (docs/explanation/protocol.md, rules 20 and 21). */
+final class ModelConvictions {
+    private static final int STANDBY_LAG_BATCHES_MAX = 1_024;
+
+    /** One conviction, with its lift once there is one. */
+    private static final class Entry {
+        final long number;
+        final ModelEvidence.Offence offence;
+        final CoreModel.Step accusation;
+        Optional<Conviction.Lift> lift = Optional.empty();
+
+        Entry(long number, ModelEvidence.Offence offence, CoreModel.Step accusation) {
+            this.number = number;
+            this.offence = offence;
+            this.accusation = accusation;
+        }
+    }
+
+    private final ModelMembers members;
+    private final List<Entry> entries = new ArrayList<>();
+    private final Map<ClientId, Entry> newestByKey = new TreeMap<>();
+    /** The latest list of each voter that differs from the sanctioned one. */
+    private final Map<ClientId, List<ClientId>> confirmed = new TreeMap<>();
+
+    private List<ClientId> sanctioned = List.of();
+    private long count;
+    private int takeOversBeforeResuming;
+    private boolean isPaused;
+
+    ModelConvictions(ModelMembers members) {
+        this.members = members;
+    }
+
+    private static Instant timeOf(CoreModel.Step step) {
+        return Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(step.nowMicros()));
+    }
+
+    /** Returns the number of the conviction. */
+    long convict(CoreModel.Step step, ModelEvidence.Offence offence) {
+        require(members.isMember(offence.key()), CoreRefusal.ACCUSED_HAS_LEFT);
+        Entry last = newestByKey.get(offence.key());
+        if (last != null) {
+            require(last.lift.isPresent(), CoreRefusal.ACCUSED_IS_CONVICTED);
+            require(offence.sequence() > last.lift.orElseThrow().sequence(), CoreRefusal.OFFENCE_BEFORE_THE_LIFT);
+        }
+        Entry entry = new Entry(++count, offence, step);
+        entries.add(entry);
+        newestByKey.put(offence.key(), entry);
+        if (entries.size() > FaultRecord.CONVICTIONS_MAX) {
+            entries.stream()
+                    .filter(each -> !isNewest(each) || !members.isMember(each.offence.key()))
+                    .findFirst()
+                    .ifPresent(oldest -> {
+                        entries.remove(oldest);
+                        newestByKey.remove(oldest.offence.key(), oldest);
+                    });
+        }
+        return count;
+    }
+
+    private boolean isNewest(Entry entry) {
+        return entry.equals(newestByKey.get(entry.offence.key()));
+    }
+
+    ByteString evidence(long number) {
+        return entries.stream()
+                .filter(each -> each.number == number)
+                .map(each -> each.offence.evidence())
+                .findFirst()
+                .orElse(ByteString.EMPTY);
+    }
+
+    Runnable lift(CoreModel.Step step, LiftProto lift) {
+        int reasonBytes = lift.getReasonBytes().size();
+        require(
+                lift.getKey().size() == ClientId.BYTES
+                        && reasonBytes >= 1
+                        && reasonBytes <= AuthorityCommands.REASON_BYTES_MAX,
+                CoreRefusal.LIFT_MALFORMED);
+        ClientId key = new ClientId(lift.getKey());
+        Optional<Entry> standing = Optional.ofNullable(newestByKey.get(key)).filter(each -> each.lift.isEmpty());
+        require(standing.isPresent() || sanctioned.contains(key), CoreRefusal.LIFT_WITHOUT_A_CONVICTION);
+        return () -> {
+            standing.ifPresent(each ->
+                    each.lift = Optional.of(new Conviction.Lift(step.sequence(), timeOf(step), lift.getReason())));
+            if (sanctioned.contains(key)) {
+                sanction(sanctioned.stream().filter(other -> !other.equals(key)).toList());
+                confirmed.clear();
+            }
+        };
+    }
+
+    private boolean isVoter(ClientId key) {
+        return ModelMembers.isVoter(members.newest(), key);
+    }
+
+    void confirm(CoreModel.Step step, ByteString list) {
+        require(step.isLatest(), CoreRefusal.CONFIRMATION_OVERTAKEN);
+        require(isVoter(step.sender()), CoreRefusal.CONFIRMATION_OF_NO_VOTER);
+        int keys = list.size() / ClientId.BYTES;
+        require(
+                keys * ClientId.BYTES == list.size() && keys <= GroupSize.MAX_REPLICAS,
+                CoreRefusal.CONFIRMATION_MALFORMED);
+        confirmed.put(
+                step.sender(),
+                IntStream.range(0, keys)
+                        .mapToObj(i -> new ClientId(list.substring(i * ClientId.BYTES, (i + 1) * ClientId.BYTES)))
+                        .toList());
+        count();
+    }
+
+    /** A list is sanctioned when a quorum of the newest voters has confirmed it. */
+    void count() {
+        confirmed.keySet().removeIf(key -> !isVoter(key));
+        for (List<ClientId> list : confirmed.values()) {
+            if (Collections.frequency(confirmed.values(), list) >= ModelMembers.quorumOf(members.newest())) {
+                sanction(list);
+            }
+        }
+        confirmed.values().removeIf(sanctioned::equals);
+    }
+
+    private void sanction(List<ClientId> keys) {
+        sanctioned = keys;
+        if (members.openTakeOver().filter(ousted -> !keys.contains(ousted)).isPresent()) {
+            members.withdraw();
+        }
+    }
+
+    List<Integer> toSkip() {
+        return sanctioned.stream()
+                .filter(this::isVoter)
+                .limit(ModelMembers.faultsOf(members.newest()))
+                .map(members.newest()::replicaIdOf)
+                .toList();
+    }
+
+    void pause() {
+        isPaused = true;
+    }
+
+    void resume() {
+        isPaused = false;
+        takeOversBeforeResuming = members.successors().size();
+    }
+
+    private int replacementsLeft() {
+        int used = members.successors().size() - takeOversBeforeResuming;
+        return isPaused ? 0 : Math.max(0, ModelMembers.faultsOf(members.newest()) - used);
+    }
+
+    /** The standbys that may take over now, by ascending id. */
+    private List<ClientId> candidates() {
+        return toSkip().isEmpty() || members.isProposed() || replacementsLeft() == 0
+                ? List.of()
+                : members.newest().members().values().stream()
+                        .filter(member -> member.isStandby() && !sanctioned.contains(member.key()))
+                        .map(Member::key)
+                        .toList();
+    }
+
+    void takeOver(CoreModel.Step step, long executed) {
+        require(candidates().contains(step.sender()), CoreRefusal.TAKE_OVER_NOT_AWAITED);
+        require(executed >= step.sequence() - STANDBY_LAG_BATCHES_MAX, CoreRefusal.STANDBY_LAGS);
+        members.takeOver(toSkip().get(0), step.sender());
+    }
+
+    private List<ClientId> convictedMembers() {
+        return entries.stream()
+                .filter(each -> each.lift.isEmpty() && members.isMember(each.offence.key()))
+                .map(each -> each.offence.key())
+                .toList();
+    }
+
+    FaultRecord record() {
+        List<ClientId> convicted = convictedMembers();
+        List<FaultRecord.Entry> replicas = new ArrayList<>();
+        members.newest().members().forEach((replicaId, member) -> {
+            FaultRecord.Role waiting = member.isStandby() ? FaultRecord.Role.STANDBY : FaultRecord.Role.LEARNER;
+            replicas.add(new FaultRecord.Entry(
+                    replicaId,
+                    member.key(),
+                    member.votes() ? FaultRecord.Role.VOTER : waiting,
+                    convicted.contains(member.key()),
+                    members.skipped().contains(replicaId)));
+        });
+        return new FaultRecord(replicas, entries.stream().map(this::conviction).toList(), replacementsLeft());
+    }
+
+    private Conviction conviction(Entry entry) {
+        ModelEvidence.Offence offence = entry.offence;
+        return new Conviction(
+                entry.number,
+                offence.replicaId(),
+                offence.key(),
+                offence.kind(),
+                offence.sequence(),
+                entry.accusation.sender(),
+                entry.accusation.sequence(),
+                timeOf(entry.accusation),
+                entry.lift,
+                Optional.ofNullable(members.successors().get(offence.key())).filter(unused -> isNewest(entry)));
+    }
+
+    void compare(BatchExecutor executor, Differences found) {
+        FaultRecord expected = record();
+        FaultRecord actual = executor.faultRecord();
+        found.expect("the list of convictions", expected.convictions(), actual.convictions());
+        found.expect("the record of replicas", expected.replicas(), actual.replicas());
+        found.expect("the number of replacements left", expected.replacementsLeft(), actual.replacementsLeft());
+        List<ClientId> convicted = convictedMembers();
+        List<ClientId> candidates = candidates();
+        ByteString confirmation = HostCommand.newBuilder()
+                .setConfirmConvicted(ByteString.copyFrom(Lists.transform(convicted, ClientId::key)))
+                .build()
+                .toByteString();
+        for (Member member : members.newest().members().values()) {
+            boolean owes = member.votes()
+                    && !confirmed.getOrDefault(member.key(), sanctioned).equals(convicted);
+            found.expect(
+                    "the confirmation that a member must send",
+                    Optional.of(confirmation).filter(unused -> owes),
+                    executor.toConfirm(member.key()));
+            found.expect(
+                    "a standby's rank to take over",
+                    candidates.indexOf(member.key()),
+                    executor.rankToTakeOver(member.key()).orElse(-1));
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package org.kingcobra.sim.internal.model;
+
+import static org.kingcobra.sim.internal.model.CoreRefusal.require;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.internal.execution.CoseReceipt;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.AccusationProto;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.EvidenceProto;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
+
+/** The model of what evidence proves (docs/explanation/protocol.md, rules 18 and 20). */
+final class ModelEvidence {
+    private static final int BATCHES_KEPT = 1 << 14;
+
+    /** A proven offence. */
+    record Offence(int replicaId, ClientId key, ReplicaFault.Kind kind, long sequence, ByteString evidence) {}
+
+    private final Supplier<Membership> keys;
+    private final ModelMembers members;
+    /** The chain head and the root of each executed batch. */
+    private final TreeMap<Long, List<ByteString>> results = new TreeMap<>();
+
+    /** @param keys verifies signatures, and names the group and its history */
+    ModelEvidence(Supplier<Membership> keys, ModelMembers members) {
+        this.keys = keys;
+        this.members = members;
+    }
+
+    void executed(Execution batch) {
+        results.put(
+                batch.sequence(),
+                List.of(batch.chainHead().bytes(), batch.tree().root().bytes()));
+        results.remove(batch.sequence() - BATCHES_KEPT);
+    }
+
+    Offence judge(AccusationProto accusation) {
+        require(accusation.getSerializedSize() <= Limits.ACCUSATION_BYTES_MAX, CoreRefusal.EVIDENCE_TOO_LARGE);
+        try {
+            return accusation.hasReply() ? judgeReply(accusation.getReply()) : judgeVotes(accusation.getVotes());
+        } catch (InvalidProtocolBufferException e) {
+            throw new CoreRefusal.BrokenRule(CoreRefusal.EVIDENCE_MALFORMED);
+        }
+    }
+
+    private boolean isThisHistory(ByteString named) {
+        return (named.isEmpty() ? keys.get().group().bytes() : named)
+                .equals(keys.get().history().bytes());
+    }
+
+    private Offence judgeVotes(ByteString bytes) throws InvalidProtocolBufferException {
+        Optional<Evidence> decoded = MessageCodec.decodeEvidence(bytes);
+        require(decoded.isPresent(), CoreRefusal.EVIDENCE_MALFORMED);
+        require(isThisHistory(EvidenceProto.parseFrom(bytes).getHistory()), CoreRefusal.VOTES_OF_ANOTHER_HISTORY);
+        if (decoded.orElseThrow() instanceof Evidence.Equivocation twice) {
+            return offence(
+                    ReplicaFault.Kind.VOTED_TWICE,
+                    isEquivocation(twice.first(), twice.second()),
+                    bytes,
+                    twice.first(),
+                    twice.second());
+        } else if (decoded.orElseThrow() instanceof Evidence.HiddenLock hidden) {
+            return offence(
+                    ReplicaFault.Kind.HID_A_LOCK,
+                    hidesLock(hidden),
+                    bytes,
+                    hidden.accept(),
+                    hidden.stopData().vote());
+        }
+        Evidence.ForgedEnvelope forged = (Evidence.ForgedEnvelope) decoded.orElseThrow();
+        return offence(
+                ReplicaFault.Kind.PROPOSED_A_FORGERY, isForgery(forged), bytes, forged.proposal(), forged.proposal());
+    }
+
+    /** One key must have signed both votes, and must have been that voter in the configuration that they name. */
+    private Offence offence(ReplicaFault.Kind kind, boolean isOffence, ByteString evidence, Vote first, Vote second) {
+        require(
+                isOffence
+                        && first.replica() == second.replica()
+                        && first.slot().membership() == second.slot().membership(),
+                CoreRefusal.VOTES_PROVE_NOTHING);
+        Optional<ClientId> signer = members.numbered(
+                        Membership.configurationOf(first.slot().membership()))
+                .filter(then -> then.votes(first.replica()))
+                .flatMap(then -> then.key(first.replica()))
+                .filter(key -> Stream.of(first, second)
+                        .allMatch(vote -> keys.get().isSignedBy(Certificate.of(List.of(vote)), vote.replica(), key)));
+        require(signer.isPresent(), CoreRefusal.EVIDENCE_NOT_SIGNED);
+        return new Offence(
+                first.replica(), signer.orElseThrow(), kind, first.slot().sequence(), evidence);
+    }
+
+    private static boolean isEquivocation(Vote first, Vote second) {
+        return List.of(SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT).contains(first.kind())
+                && first.kind() == second.kind()
+                && first.slot().equals(second.slot())
+                && !first.digest().equals(second.digest());
+    }
+
+    private static boolean hidesLock(Evidence.HiddenLock hidden) {
+        Vote report = hidden.stopData().vote();
+        return hidden.accept().kind() == SignedKind.ACCEPT
+                && report.kind() == SignedKind.STOP_DATA
+                && report.slot().sequence() == 0
+                && report.slot().regency() > hidden.accept().slot().regency()
+                && report.digest().equals(Digest.of(hidden.stopData().body()))
+                && MessageCodec.decodeStopData(hidden.stopData().body())
+                        .filter(body -> body.omitsLock(hidden.accept().slot()))
+                        .isPresent();
+    }
+
+    private boolean isForgery(Evidence.ForgedEnvelope forged) {
+        List<ByteString> envelopes = forged.batch().envelopes();
+        return forged.proposal().kind() == SignedKind.PROPOSE
+                && forged.proposal().digest().equals(Batch.of(envelopes).digest())
+                && forged.index() >= 0
+                && forged.index() < envelopes.size()
+                && new EnvelopeCheck(keys.get().group(), keys.get().signatures())
+                        .isForged(envelopes.get(forged.index()));
+    }
+
+    private Offence judgeReply(ByteString bytes) throws InvalidProtocolBufferException {
+        SignedReply reply = Wire.parse(SignedReply.getDefaultInstance(), bytes);
+        Attestation batch = SignedReplies.attestationOf(reply);
+        require(batch.getGroup().equals(keys.get().group().bytes()), CoreRefusal.REPLY_OF_ANOTHER_GROUP);
+        Optional<ClientId> signer = members.newest()
+                .key(batch.getReplica())
+                .filter(key ->
+                        keys.get().signatures().verify(key, CoseReceipt.signedBytes(key, batch), reply.getSignature()));
+        require(signer.isPresent(), CoreRefusal.EVIDENCE_NOT_SIGNED);
+        ReplicaFault.Kind kind = ReplicaFault.Kind.SIGNED_NONSENSE;
+        if (!isNonsense(batch, reply)) {
+            kind = ReplicaFault.Kind.CONTRADICTS_ITS_BATCH;
+            require(isThisHistory(batch.getHistory()), CoreRefusal.REPLY_OF_ANOTHER_HISTORY);
+            require(results.containsKey(batch.getSequence()), CoreRefusal.REPLY_OF_AN_UNKNOWN_BATCH);
+            require(
+                    !List.of(batch.getChainHead(), batch.getRoot()).equals(results.get(batch.getSequence())),
+                    CoreRefusal.REPLY_IS_TRUE);
+        }
+        return new Offence(batch.getReplica(), signer.orElseThrow(), kind, batch.getSequence(), bytes);
+    }
+
+    /** A leaf counts against the signer only if its path leads to the signed root, since anybody can attach one. */
+    private static boolean isNonsense(Attestation batch, SignedReply reply) {
+        boolean isPossible = batch.getSequence() >= 0
+                && batch.getChainHead().size() == Digest.BYTES
+                && batch.getRoot().size() == Digest.BYTES
+                && (batch.getHistory().isEmpty() || batch.getHistory().size() == Digest.BYTES);
+        return !isPossible
+                || (!isLeaf(reply.getLeaf())
+                        && MerkleTree.rootOfEncoded(
+                                        SignedReplies.entry(batch, reply).encode(),
+                                        reply.getLeafIndex(),
+                                        batch.getLeafCount(),
+                                        reply.getPathList())
+                                .map(Digest::bytes)
+                                .equals(Optional.of(batch.getRoot())));
+    }
+
+    private static boolean isLeaf(ByteString bytes) {
+        try {
+            return Leaf.parseFrom(bytes).getContentCase() != Leaf.ContentCase.CONTENT_NOT_SET;
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+    }
+}

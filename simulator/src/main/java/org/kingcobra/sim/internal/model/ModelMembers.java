@@ -1,0 +1,374 @@
+package org.kingcobra.sim.internal.model;
+
+import static org.kingcobra.sim.internal.model.CoreRefusal.require;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.wire.AuthorityProto;
+import org.kingcobra.bft.internal.wire.ReconfigureProto;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
+
+/** The model of configurations and memberships (docs/explanation/protocol.md, rules 11 and 17). */
+final class ModelMembers {
+    private static final int NONCE_BYTES = 32;
+    private static final int AUTHORITY_KEYS_MAX = 16;
+    private static final int ADDRESS_CHARACTERS_MAX = 300;
+
+    /** A configuration that waits for its endorsements. */
+    private static final class Proposal {
+        final Configuration next;
+        final boolean needsConsent;
+        /** The voter that a standby replaces, if a standby has made the proposal. */
+        final Optional<ClientId> ousted;
+
+        final Set<Integer> consents = new TreeSet<>();
+        final Set<Integer> signers = new TreeSet<>();
+
+        Proposal(Configuration next, boolean needsConsent, Optional<ClientId> ousted) {
+            this.next = next;
+            this.needsConsent = needsConsent;
+            this.ousted = ousted;
+        }
+    }
+
+    private final Membership keys;
+    private final ExecutionLimits rules;
+    private final List<Configuration> chain = new ArrayList<>();
+    private final Map<ClientId, ByteString> nonces = new TreeMap<>();
+    private final Map<ClientId, Long> rejoinedAt = new TreeMap<>();
+    /** The first sequence of each key's first incarnation. */
+    private final Map<ClientId, Long> joinsAt = new TreeMap<>();
+
+    private final Map<ClientId, Integer> successors = new TreeMap<>();
+    private Optional<Proposal> proposal = Optional.empty();
+    private List<Integer> skipped = List.of();
+    private long changes;
+    private long changeBegins = 1;
+    private long configurationBegins;
+
+    ModelMembers(Membership keys, ExecutionLimits rules) {
+        this.keys = keys;
+        this.rules = rules;
+        chain.add(keys.chain().numbered(0).orElseThrow());
+        newest().members().values().forEach(member -> nonces.put(member.key(), ByteString.EMPTY));
+        nonces.keySet().forEach(key -> joinsAt.put(key, 1L));
+    }
+
+    static int faultsOf(Configuration configuration) {
+        return (configuration.voters().size() - 1) / 3;
+    }
+
+    static int quorumOf(Configuration configuration) {
+        return (configuration.voters().size() + faultsOf(configuration)) / 2 + 1;
+    }
+
+    static boolean isVoter(Configuration configuration, ClientId key) {
+        return configuration.votes(configuration.replicaIdOf(key));
+    }
+
+    Configuration newest() {
+        return chain.get(chain.size() - 1);
+    }
+
+    /** The configuration that decides the present or the next sequence. */
+    Configuration at(long sequence) {
+        return chain.get(chain.size() - (sequence < configurationBegins ? 2 : 1));
+    }
+
+    Optional<Configuration> numbered(long number) {
+        return number < chain.size() ? Optional.of(chain.get((int) number)) : Optional.empty();
+    }
+
+    boolean isMember(ClientId key) {
+        return newest().replicaIdOf(key) >= 0;
+    }
+
+    boolean configurationBeginsAt(long sequence) {
+        return configurationBegins == sequence;
+    }
+
+    /** Whether the newest membership does not decide this sequence yet. */
+    boolean isChanging(long sequence) {
+        return sequence < changeBegins;
+    }
+
+    boolean isProposed() {
+        return proposal.isPresent();
+    }
+
+    boolean lacksConsent() {
+        return proposal.filter(open -> open.needsConsent && open.consents.size() < quorumOf(newest()))
+                .isPresent();
+    }
+
+    /** The voter that a standby wants to replace, while that proposal can still be withdrawn. */
+    Optional<ClientId> openTakeOver() {
+        return proposal.filter(unused -> lacksConsent()).flatMap(open -> open.ousted);
+    }
+
+    /** The id of the standby that has replaced each key. */
+    Map<ClientId, Integer> successors() {
+        return successors;
+    }
+
+    List<Integer> skipped() {
+        return skipped;
+    }
+
+    private boolean isVacant(ClientId key) {
+        return !nonces.containsKey(key);
+    }
+
+    private void change(long sequence) {
+        changes++;
+        changeBegins = sequence + rules.window();
+    }
+
+    /** After a batch: other skipped leaders are a change of the membership, and wait for the one before. */
+    void skip(List<Integer> wanted, long sequence) {
+        if (!isChanging(sequence) && !wanted.equals(skipped)) {
+            skipped = wanted;
+            change(sequence);
+        }
+    }
+
+    void rejoin(CoreModel.Step step, ByteString nonce) {
+        ClientId key = step.sender();
+        require(
+                nonce.size() == NONCE_BYTES && !nonce.equals(Roster.VACANT.bytes()),
+                CoreRefusal.REJOIN_WITH_A_BAD_NONCE);
+        require(isMember(key), CoreRefusal.REJOIN_OF_NO_MEMBER);
+        require(step.isAtFloor(), CoreRefusal.REJOIN_ABOVE_THE_FLOOR);
+        int replicaId = newest().replicaIdOf(key);
+        Member member = newest().holder(replicaId).orElseThrow();
+        require(member.votes() || !isProposed(), CoreRefusal.REJOIN_DURING_A_PROPOSAL);
+        require(!nonce.equals(nonces.get(key)), CoreRefusal.REJOIN_REPEATED);
+        long pause = rules.checkpointInterval() + (long) newest().members().size() * rules.window();
+        require(step.sequence() >= rejoinedAt.getOrDefault(key, -pause) + pause, CoreRefusal.REJOIN_TOO_SOON);
+        require(!isChanging(step.sequence()), CoreRefusal.REJOIN_DURING_A_CHANGE);
+        nonces.put(key, nonce);
+        rejoinedAt.put(key, step.sequence());
+        change(step.sequence());
+        joinsAt.putIfAbsent(key, changeBegins);
+        if (!member.votes() && !member.isStandby()) {
+            Configuration next = next(members -> members.put(replicaId, new Member(key, member.address(), true)));
+            proposal = Optional.of(new Proposal(next, /* needsConsent= */ false, Optional.empty()));
+        }
+    }
+
+    private Configuration next(Consumer<Map<Integer, Member>> edit) {
+        TreeMap<Integer, Member> members = new TreeMap<>(newest().members());
+        edit.accept(members);
+        require(members.values().stream().anyMatch(Member::votes), CoreRefusal.CHANGE_LEAVES_NO_QUORUM);
+        return new Configuration(chain.size(), members, newest().authority());
+    }
+
+    /** Checks the authority's change of a replica, and returns its effect. */
+    Runnable reconfigure(ReconfigureProto change) {
+        if (change.getKind() == ReconfigureProto.Kind.WITHDRAW) {
+            require(lacksConsent(), CoreRefusal.NOTHING_TO_WITHDRAW);
+            return this::withdraw;
+        }
+        requireNoProposal();
+        int replicaId = change.getSeat();
+        Optional<Member> changed = changed(change);
+        Configuration next = next(members -> members.compute(replicaId, (id, old) -> changed.orElse(null)));
+        boolean cutsOffVoter = change.getKind() == ReconfigureProto.Kind.REPLACE && newest().votes(replicaId);
+        return propose(new Proposal(next, cutsOffVoter, Optional.empty()), change.getMayLowerF());
+    }
+
+    /** The member that a change leaves under its id. */
+    private Optional<Member> changed(ReconfigureProto change) {
+        int replicaId = change.getSeat();
+        String address = change.getAddress();
+        boolean isAddress = address.length() <= ADDRESS_CHARACTERS_MAX && address.matches("[!-~]*");
+        boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
+        if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
+            require(newest().holder(replicaId).isEmpty(), CoreRefusal.REPLICA_ID_TAKEN);
+            require(isAddress && replicaId >= 0 && replicaId < GroupSize.MAX_REPLICAS, CoreRefusal.CHANGE_MALFORMED);
+            return Optional.of(new Member(unusedKey(change.getKey()), address, /* votes= */ false, isStandby));
+        }
+        require(newest().holder(replicaId).isPresent(), CoreRefusal.REPLICA_ID_UNKNOWN);
+        Member old = newest().holder(replicaId).orElseThrow();
+        if (change.getKind() == ReconfigureProto.Kind.REMOVE) {
+            return Optional.empty();
+        }
+        boolean replaces = change.getKind() == ReconfigureProto.Kind.REPLACE;
+        boolean moves = change.getKind() == ReconfigureProto.Kind.MOVE && !address.isEmpty();
+        require(isAddress && (replaces || moves), CoreRefusal.CHANGE_MALFORMED);
+        return Optional.of(new Member(
+                replaces ? unusedKey(change.getKey()) : old.key(),
+                address.isEmpty() ? old.address() : address,
+                old.votes(),
+                old.isStandby()));
+    }
+
+    private ClientId unusedKey(ByteString bytes) {
+        require(bytes.size() == ClientId.BYTES, CoreRefusal.CHANGE_MALFORMED);
+        ClientId key = new ClientId(bytes);
+        require(!wasReplica(key), CoreRefusal.KEY_WAS_A_REPLICAS);
+        require(
+                chain.stream()
+                        .noneMatch(each -> each.authority().orElseThrow().keys().contains(key)),
+                CoreRefusal.KEY_WAS_THE_AUTHORITYS);
+        return key;
+    }
+
+    private boolean wasReplica(ClientId key) {
+        return chain.stream().anyMatch(each -> each.replicaIdOf(key) >= 0);
+    }
+
+    /** Checks the authority's successor, and returns the effect of the transfer. */
+    Runnable transfer(AuthorityProto successor) {
+        requireNoProposal();
+        List<ByteString> bytes = successor.getKeysList();
+        require(
+                bytes.size() <= AUTHORITY_KEYS_MAX
+                        && bytes.stream()
+                                        .distinct()
+                                        .filter(key -> key.size() == ClientId.BYTES)
+                                        .count()
+                                == bytes.size()
+                        && successor.getThreshold() >= 1
+                        && successor.getThreshold() <= bytes.size(),
+                CoreRefusal.AUTHORITY_MALFORMED);
+        List<ClientId> holders = bytes.stream().map(ClientId::new).toList();
+        require(holders.stream().noneMatch(this::wasReplica), CoreRefusal.AUTHORITY_WITH_A_REPLICAS_KEY);
+        Configuration next = new Configuration(
+                chain.size(), newest().members(), Optional.of(new Authority(holders, successor.getThreshold())));
+        return propose(new Proposal(next, /* needsConsent= */ false, Optional.empty()), /* mayLowerF= */ false);
+    }
+
+    void takeOver(int voter, ClientId standby) {
+        int replicaId = newest().replicaIdOf(standby);
+        Configuration next = next(members -> {
+            members.remove(voter);
+            members.put(
+                    replicaId,
+                    new Member(standby, newest().holder(replicaId).orElseThrow().address(), true));
+        });
+        propose(new Proposal(next, /* needsConsent= */ true, newest().key(voter)), /* mayLowerF= */ false)
+                .run();
+    }
+
+    /** The authority's proposal displaces a take-over that lacks consent. */
+    private void requireNoProposal() {
+        require(!isProposed() || openTakeOver().isPresent(), CoreRefusal.SECOND_PROPOSAL);
+    }
+
+    private Runnable propose(Proposal wanted, boolean mayLowerF) {
+        Configuration next = wanted.next;
+        require(mayLowerF || faultsOf(next) >= faultsOf(newest()), CoreRefusal.CHANGE_LOWERS_F);
+        long joined = next.voters().stream()
+                .map(replicaId -> next.key(replicaId).orElseThrow())
+                .filter(key -> isVoter(newest(), key) && !isVacant(key))
+                .count();
+        require(joined >= quorumOf(next), CoreRefusal.CHANGE_LEAVES_NO_QUORUM);
+        return () -> proposal = Optional.of(wanted);
+    }
+
+    void withdraw() {
+        proposal = Optional.empty();
+    }
+
+    /** The proposal, if it waits for this key. A voter that gets another key is not asked for its consent. */
+    Optional<Configuration> toEndorse(ClientId key) {
+        int replicaId = newest().replicaIdOf(key);
+        return proposal.filter(open -> newest().votes(replicaId)
+                        && (lacksConsent()
+                                ? !open.consents.contains(replicaId)
+                                        && open.next.key(replicaId).orElse(key).equals(key)
+                                : !open.signers.contains(replicaId)))
+                .map(open -> open.next);
+    }
+
+    void endorse(CoreModel.Step step, ByteString given) {
+        require(step.sequence() >= configurationBegins, CoreRefusal.ENDORSEMENT_BEFORE_THE_LAST_CHANGE_BEGINS);
+        require(toEndorse(step.sender()).isPresent(), CoreRefusal.ENDORSEMENT_NOT_AWAITED);
+        Proposal open = proposal.orElseThrow();
+        int replicaId = newest().replicaIdOf(step.sender());
+        Digest statement = keys.chain().statement(open.next);
+        if (lacksConsent()) {
+            require(given.equals(statement.bytes()), CoreRefusal.CONSENT_TO_SOMETHING_ELSE);
+            open.consents.add(replicaId);
+            return;
+        }
+        require(keys.signatures().verify(step.sender(), statement, given), CoreRefusal.ENDORSEMENT_NOT_SIGNED);
+        boolean isLast = open.signers.size() + 1 == quorumOf(newest());
+        require(!isLast || !isChanging(step.sequence()), CoreRefusal.LAST_ENDORSEMENT_DURING_A_CHANGE);
+        open.signers.add(replicaId);
+        if (isLast) {
+            complete(open, step.sequence());
+        }
+    }
+
+    private void complete(Proposal endorsed, long sequence) {
+        Configuration old = newest();
+        Configuration next = endorsed.next;
+        endorsed.ousted.ifPresent(key -> successors.put(
+                key, next.voters().stream().filter(old::isStandby).findFirst().orElseThrow()));
+        skipped = skipped.stream()
+                .filter(replicaId -> isVoter(next, old.key(replicaId).orElseThrow()))
+                .limit(faultsOf(next))
+                .toList();
+        chain.add(next);
+        proposal = Optional.empty();
+        change(sequence);
+        configurationBegins = changeBegins;
+    }
+
+    /** The answer to a question about the membership. */
+    ByteString status(long sequence) {
+        Configuration current = at(sequence);
+        List<Integer> vacant = current.members().keySet().stream()
+                .filter(replicaId ->
+                        joinsAt.getOrDefault(current.key(replicaId).orElseThrow(), Long.MAX_VALUE) > sequence)
+                .toList();
+        return AuthorityCommands.MembershipStatus.CODEC.encode(new AuthorityCommands.MembershipStatus(current, vacant));
+    }
+
+    void compare(BatchExecutor executor, Differences found) {
+        MembershipChange actual = executor.newestMembership();
+        long next = executor.sequence() + 1;
+        found.expect(
+                "the newest configuration", newest(), executor.configurations().newest());
+        found.expect("the next batch's configuration", at(next), executor.configuration());
+        found.expect(
+                "the next batch's membership",
+                changes - (isChanging(next) ? 1 : 0),
+                Membership.countOf(executor.membership().id()));
+        found.expect("the newest membership's first batch", changeBegins, actual.firstSequence());
+        found.expect("the newest configuration's first batch", configurationBegins, actual.configuredAt());
+        found.expect("the list of skipped leaders", skipped, actual.skipped());
+        found.expect("the proposal's lack of consent", lacksConsent(), executor.proposalLacksConsent());
+        newest().members().forEach((replicaId, member) -> {
+            found.expect(
+                    "the proposal that a member must endorse",
+                    toEndorse(member.key()),
+                    executor.toEndorse(member.key()));
+            found.expect(
+                    "the incarnation of a member",
+                    nonces.getOrDefault(member.key(), Roster.VACANT.bytes()),
+                    Iterables.get(actual.nonces(), replicaId, ByteString.EMPTY));
+        });
+    }
+}

@@ -1,0 +1,100 @@
+package org.kingcobra.sim.junit;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Streams;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.RunEnded;
+import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.service.ServiceSim;
+
+/**
+ * Notes which commands of honest clients succeed in a test's schedules. A service that refuses everything keeps every
+ * invariant, so such a test would pass and show nothing.
+ */
+final class CommandTally implements Observer {
+    /** Stands for all commands that have no name, such as those of a state machine. */
+    private static final String UNNAMED = "a command";
+
+    private final List<String> declared;
+    private final Set<String> succeeded = new TreeSet<>();
+    /** The statuses with which each command was refused. */
+    private final Map<String, Set<String>> refusals = new TreeMap<>();
+    /** The envelopes that honest clients wait for. */
+    private final Map<OperationId, Envelope> sent = new TreeMap<>();
+
+    private boolean hasClientSucceeded;
+    private boolean hasClientFailed;
+
+    /** @param declared the names of the tested service's commands; empty if it has no typed ones */
+    CommandTally(List<String> declared) {
+        this.declared = declared;
+    }
+
+    @Override
+    public void on(SimEvent event) {
+        if (event instanceof Signed signed && signed.honest()) {
+            sent.put(signed.envelope().operationId(0), signed.envelope());
+        } else if (event instanceof SimEvent.Answered answered && sent.containsKey(answered.first())) {
+            Envelope envelope = requireNonNull(sent.remove(answered.first()));
+            boolean isSetUp = envelope.client().equals(ServiceSim.operator().id());
+            Streams.forEachPair(
+                    envelope.operations().stream(),
+                    answered.replies().stream(),
+                    (operation, reply) -> nameOf(operation).ifPresent(name -> count(name, reply, isSetUp)));
+        } else if (event instanceof RunEnded) {
+            sent.clear();
+        }
+    }
+
+    /** Empty for an ordered read, and for other operations that are no command of a service. */
+    private static Optional<String> nameOf(RequestedOperation operation) {
+        return switch (operation.service()) {
+            case CoreCommands.TAG -> Optional.empty();
+            case NamedRequest.TAG -> NamedRequest.decode(operation.payload()).map(NamedRequest::name);
+            default -> Optional.of(UNNAMED);
+        };
+    }
+
+    private void count(String name, Reply reply, boolean isSetUp) {
+        if (reply.effective() && !reply.is(CoreStatus.SERVICE_FAILED)) {
+            succeeded.add(name);
+            hasClientSucceeded |= !isSetUp;
+        } else {
+            refusals.computeIfAbsent(name, unused -> new TreeSet<>()).add(reply.statusName());
+            hasClientFailed |= !isSetUp;
+        }
+    }
+
+    /** Whether the clients have had nothing but refusals, or none of the declared commands was even sent. */
+    boolean hasNoSuccess() {
+        return (hasClientFailed && !hasClientSucceeded) || (!declared.isEmpty() && succeeded.isEmpty());
+    }
+
+    /** One line for each command that never succeeded, with the reason. */
+    List<String> neverSucceeded() {
+        return Stream.concat(declared.stream(), refusals.keySet().stream())
+                .distinct()
+                .filter(name -> !succeeded.contains(name))
+                .map(name -> name + " never succeeded: "
+                        + (refusals.containsKey(name)
+                                ? "it was refused as " + String.join(", ", refusals.get(name))
+                                : "no client sent it"))
+                .toList();
+    }
+}

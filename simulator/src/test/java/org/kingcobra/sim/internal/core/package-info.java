@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.sim.internal.core;
+
+import org.jspecify.annotations.NullMarked;
