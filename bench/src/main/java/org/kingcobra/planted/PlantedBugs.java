@@ -23,6 +23,7 @@ public final class PlantedBugs {
             .addAll(ServiceBugs.host())
             .addAll(ServiceBugs.instancesAndTime())
             .addAll(ServiceBugs.convictions())
+            .addAll(ServiceBugs.coreCommands())
             .addAll(ServiceBugs.services())
             .addAll(ServiceBugs.deadlines())
             .addAll(ServiceBugs.cases())
