@@ -68,6 +68,10 @@ public final class CoreDraws {
                 command.getClockReadingBuilder().setEpochMicros(group.agreedTimeMicros() + random.below(3) - 1);
             case REJOIN -> command.getRejoinBuilder().setNonce(nonce(group));
             case ENDORSE -> command.setEndorse(endorsement(sender, group));
+            case RECALL ->
+                command.getRecallBuilder()
+                        .setFirstOperation(Math.max(0, group.firstFreeOperation(sender.id()) - random.below(6)))
+                        .setOperations(random.below(4));
             case SEATING -> command.setSeating(true);
             case LINKS_AFTER -> command.setLinksAfter(random.below(4) - 1L);
             case STARTED -> command.setStarted(random.nextLong());
@@ -143,7 +147,7 @@ public final class CoreDraws {
         for (int i = 0; i < own.size(); i++) {
             ServiceProto code = own.get(i);
             int current = inForce.get(i).versionInForce();
-            int wanted = current + ahead + (onceIn(4) ? random.below(3) - 1 : 0);
+            int wanted = Math.max(0, current + ahead + (onceIn(4) ? random.below(3) - 1 : 0));
             int newest = Math.min(wanted, code.getNewestVersion());
             int oldest = Math.max(code.getOldestVersion(), onceIn(6) ? newest : Math.min(current, newest));
             List<String> collections = code.getCollectionsList().stream()

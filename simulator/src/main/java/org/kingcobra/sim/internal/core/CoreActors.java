@@ -297,6 +297,9 @@ final class CoreActors {
                     new RequestedOperation(onceIn(4) ? 1 + random.below(3) : 1, ByteString.copyFrom(new byte[bytes])));
         }
         long next = nextNumber(new ClientInstance(client.id(), instance));
+        if (onceIn(4)) {
+            operations.add(new RequestedOperation(CoreCommands.TAG, CoreCommands.recall(Math.max(0, next - random.below(8)), random.below(4))));
+        }
         long first = onceIn(30)
                 ? Limits.operationMax(executor.sequence() + 1) - random.below(3)
                 : Math.max(1, next + (onceIn(2) ? 0 : random.below(10) - 7));

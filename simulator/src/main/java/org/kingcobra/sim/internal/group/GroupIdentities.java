@@ -78,9 +78,7 @@ final class GroupIdentities {
         genesis = new Genesis(
                         Digest.hasher().add(seed).digest().bytes(), ids.subList(0, voters), authority.map(Identity::id))
                 .withStandbys(ids.subList(voters, ids.size() - spares));
-        membership = genesis.standbys().isEmpty()
-                ? new Membership(genesis.groupId(), 0, genesis.replicas(), keys)
-                : Membership.first(ConfigurationChain.of(genesis), keys);
+        membership = Membership.first(ConfigurationChain.of(genesis), keys);
         envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), keys));
         rules = new ExecutionLimits(
                 shape.settings().window(),

@@ -25,9 +25,11 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.RecallProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 
@@ -42,11 +44,12 @@ public final class CoreModel {
     /**
      * A core command in its place in the order.
      *
+     * @param number the number of the operation
      * @param isLatest whether no operation of its instance with a higher number was executed before
      * @param isAtFloor whether all lower numbers of its instance have expired
      * @param nowMicros agreed time
      */
-    public record Step(long sequence, ClientId sender, boolean isLatest, boolean isAtFloor, long nowMicros) {}
+    public record Step(long sequence, ClientId sender, long number, boolean isLatest, boolean isAtFloor, long nowMicros) {}
 
     /**
      * The reply that a command must have.
@@ -118,18 +121,18 @@ public final class CoreModel {
         return authority.serves(key, (tag, client) -> version(tag) == 0 ? 0 : deposits.applyAsLong(tag, client));
     }
 
-    /** Whether the operation passes any client policy: a replica of this batch keeps the group running with it. */
+    /** Whether the operation passes any client policy: it is a recall, or a replica keeps the group running with it. */
     public boolean isDuty(long sequence, ClientId sender, RequestedOperation operation) {
-        return members.at(sequence).replicaIdOf(sender) >= 0
-                && isOfReplicas(operation)
-                && !parse(operation.payload()).hasAccuse();
+        HostCommand command = parse(operation.payload());
+        return isOfReplicas(operation)
+                && (command.hasRecall() || (members.at(sequence).replicaIdOf(sender) >= 0 && !command.hasAccuse()));
     }
 
     /** Whether a replica's key may sign this operation. */
     public static boolean isOfReplicas(RequestedOperation operation) {
         return operation.service() == CoreCommands.TAG
                 && switch (parse(operation.payload()).getCommandCase()) {
-                    case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED, ACCUSE, CONFIRM_CONVICTED, TAKE_OVER ->
+                    case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED, ACCUSE, CONFIRM_CONVICTED, TAKE_OVER, RECALL ->
                         true;
                     default -> false;
                 };
@@ -173,6 +176,7 @@ public final class CoreModel {
                 require(takesTurn(step, command), CoreRefusal.SECOND_READING_IN_A_BATCH);
             }
             case STARTED -> require(current.replicaIdOf(step.sender()) >= 0, CoreRefusal.START_OF_NO_MEMBER);
+            case RECALL -> require(isWellFormed(command.getRecall(), step.number()), CoreRefusal.RECALL_MALFORMED);
             case REJOIN -> members.rejoin(step, command.getRejoin().getNonce());
             case ENDORSE -> {
                 require(takesTurn(step, command), CoreRefusal.SECOND_ENDORSEMENT_IN_A_BATCH);
@@ -209,6 +213,13 @@ public final class CoreModel {
             case LINKS_AFTER -> new Prediction(CoreStatus.DONE, Optional.empty(), Optional.empty());
             default -> null;
         };
+    }
+
+    private static boolean isWellFormed(RecallProto recall, long number) {
+        return recall.getFirstOperation() >= 1
+                && recall.getOperations() >= 1
+                && recall.getOperations() <= Limits.ENVELOPE_OPERATIONS_MAX
+                && recall.getFirstOperation() <= number - recall.getOperations();
     }
 
     private Prediction proposed() {

@@ -155,7 +155,8 @@ final class ModelEvidence {
         if (!isNonsense(batch, reply)) {
             kind = ReplicaFault.Kind.CONTRADICTS_ITS_BATCH;
             require(isThisHistory(batch.getHistory()), CoreRefusal.REPLY_OF_ANOTHER_HISTORY);
-            require(results.containsKey(batch.getSequence()), CoreRefusal.REPLY_OF_AN_UNKNOWN_BATCH);
+            boolean isOfTheFuture = results.isEmpty() || batch.getSequence() > results.lastKey();
+            require(isOfTheFuture || results.containsKey(batch.getSequence()), CoreRefusal.REPLY_OF_A_FORGOTTEN_BATCH);
             require(
                     !List.of(batch.getChainHead(), batch.getRoot()).equals(results.get(batch.getSequence())),
                     CoreRefusal.REPLY_IS_TRUE);
@@ -165,7 +166,7 @@ final class ModelEvidence {
 
     /** A leaf counts against the signer only if its path leads to the signed root, since anybody can attach one. */
     private static boolean isNonsense(Attestation batch, SignedReply reply) {
-        boolean isPossible = batch.getSequence() >= 0
+        boolean isPossible = batch.getSequence() >= 1
                 && batch.getChainHead().size() == Digest.BYTES
                 && batch.getRoot().size() == Digest.BYTES
                 && (batch.getHistory().isEmpty() || batch.getHistory().size() == Digest.BYTES);
