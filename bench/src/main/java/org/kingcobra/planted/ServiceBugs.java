@@ -114,11 +114,35 @@ final class ServiceBugs {
 
     static List<PlantedBug> coreCommands() {
         return List.of(
-bug("spare-approval-stays", "a command uses up its own approvals only, so a spare one can later undo it", in("Approvals", "List.copyOf(byKey.view().keySet()).forEach(byKey::remove);", "approvers.forEach(key -> store(key, without(key, digest)));")),
-bug("registrar-sets-the-policy", "the registrar may also change the client policy", in("CoreCommands", "(command.hasPermit() || command.hasRevoke())", "(command.hasPermit() || command.hasRevoke() || command.hasClientPolicy())")),
-bug("reply-of-another-history-convicts", "a reply is judged without a look at its history", in("Convictions", "!named.equals(history.bytes())", "named.isEmpty()")),
-bug("convicted-standby-takes-over", "a convicted standby may replace a voter", in("Sanctions", "holder.isStandby() && !sanctioned().contains(holder.key())", "holder.isStandby()")),
-bug("old-announcement-returns", "a leader can bring back an announcement that its replica has replaced", in("CoreCommands", "return isLatest && announcedThisBatch", "return announcedThisBatch")));
+                bug(
+                        "spare-approval-stays",
+                        "a command uses up its own approvals only, so a spare one can later undo it",
+                        in(
+                                "Approvals",
+                                "List.copyOf(byKey.view().keySet()).forEach(byKey::remove);",
+                                "approvers.forEach(key -> store(key, without(key, digest)));")),
+                bug(
+                        "registrar-sets-the-policy",
+                        "the registrar may also change the client policy",
+                        in(
+                                "CoreCommands",
+                                "(command.hasPermit() || command.hasRevoke())",
+                                "(command.hasPermit() || command.hasRevoke() || command.hasClientPolicy())")),
+                bug(
+                        "reply-of-another-history-convicts",
+                        "a reply is judged without a look at its history",
+                        in("Convictions", "!named.equals(history.bytes())", "named.isEmpty()")),
+                bug(
+                        "convicted-standby-takes-over",
+                        "a convicted standby may replace a voter",
+                        in(
+                                "Sanctions",
+                                "holder.isStandby() && !sanctioned().contains(holder.key())",
+                                "holder.isStandby()")),
+                bug(
+                        "old-announcement-returns",
+                        "a leader can bring back an announcement that its replica has replaced",
+                        in("CoreCommands", "return isLatest && announcedThisBatch", "return announcedThisBatch")));
     }
 
     static List<PlantedBug> services() {

@@ -69,8 +69,7 @@ public record Violation(String invariant, long atMicros, int node, long sequence
                     "with timely links and no faulty replica, no leader is replaced before its term ends"),
             new Rule("fair-shares", "with timely links and no faulty replica, each correct client gets its share"),
             new Rule(
-                    "safe-start",
-                    "a replica joins only a founded history, and never votes in it from two first boots"),
+                    "safe-start", "a replica joins only a founded history, and never votes in it from two first boots"),
             new Rule(
                     "core-rules",
                     "each core command has the answer and the effect that its sender's role and the group's state allow"));

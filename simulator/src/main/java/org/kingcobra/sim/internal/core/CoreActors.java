@@ -20,6 +20,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
+import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.membership.Authority;
@@ -47,6 +48,7 @@ final class CoreActors {
     private static final int APPROVALS_IN_A_BURST = 66;
     private static final int STARTS_IN_A_BURST = 16;
     private static final int INSTANCES = 7;
+    private static final int ONE_IN_FILLS_THE_RECORD = 64;
     private static final List<Integer> WEIGHTS = List.of(0, 1, 1, 2, 5);
 
     private final CoreGroup group;
@@ -88,6 +90,9 @@ final class CoreActors {
                 this::doDuties);
         moves.addAll(all.subList(0, 3));
         all.forEach(move -> moves.addAll(Collections.nCopies(random.pick(WEIGHTS), move)));
+        if (onceIn(ONE_IN_FILLS_THE_RECORD)) {
+            moves.addAll(Collections.<Runnable>nCopies(moves.size(), this::liftAndConvict));
+        }
         for (AuthorityCommandProto.CommandCase verb : AuthorityCommandProto.CommandCase.values()) {
             boolean isRich = verb == AuthorityCommandProto.CommandCase.RECONFIGURE;
             verbs.addAll(Collections.nCopies(isRich ? 1 + 3 * random.pick(WEIGHTS) : random.pick(WEIGHTS), verb));
@@ -235,6 +240,22 @@ final class CoreActors {
                         .build());
     }
 
+    /** Fills the record, so that the group must drop convictions. The first replica keeps an old one. */
+    private void liftAndConvict() {
+        Authority authority = newest().authority().orElseThrow();
+        for (Identity member : someMembers(3)) {
+            if (!member.id().equals(group.genesis.replicas().get(0))) {
+                ByteString lift = AuthorityCommands.lift(member.id(), "mended").in(newest().number());
+                authority.keys().subList(0, authority.threshold()).forEach(key -> send(group.identity(key), CoreModel.parse(lift)));
+            }
+            Attestation.Builder nonsense = Attestation.newBuilder()
+                    .setGroup(group.genesis.groupId().bytes())
+                    .setReplica(newest().replicaIdOf(member.id()))
+                    .setSequence(executor.sequence() + 2);
+            send(member, CoreModel.parse(CoreCommands.accuseOfReply(SignedReplies.alone(member, nonsense, ByteString.EMPTY), 0)));
+        }
+    }
+
     /** Some holders approve a new command, or one that others have approved or executed before. */
     private void govern() {
         Authority authority =
@@ -298,7 +319,8 @@ final class CoreActors {
         }
         long next = nextNumber(new ClientInstance(client.id(), instance));
         if (onceIn(4)) {
-            operations.add(new RequestedOperation(CoreCommands.TAG, CoreCommands.recall(Math.max(0, next - random.below(8)), random.below(4))));
+            operations.add(new RequestedOperation(
+                    CoreCommands.TAG, CoreCommands.recall(Math.max(0, next - random.below(8)), random.below(4))));
         }
         long first = onceIn(30)
                 ? Limits.operationMax(executor.sequence() + 1) - random.below(3)

@@ -117,7 +117,9 @@ public final class CoreRun {
             if (random.below(ONE_IN_IS_OLD) == 0) {
                 age();
             }
-            for (int i = 0; i < scenario.load().operationsPerClient() && findings.list().isEmpty() && hasRoom(); i++) {
+            for (int i = 0;
+                    i < scenario.load().operationsPerClient() && findings.list().isEmpty() && hasRoom();
+                    i++) {
                 step();
             }
             copies.checkRecovery(executor, ordered);

@@ -49,7 +49,8 @@ public final class CoreModel {
      * @param isAtFloor whether all lower numbers of its instance have expired
      * @param nowMicros agreed time
      */
-    public record Step(long sequence, ClientId sender, long number, boolean isLatest, boolean isAtFloor, long nowMicros) {}
+    public record Step(
+            long sequence, ClientId sender, long number, boolean isLatest, boolean isAtFloor, long nowMicros) {}
 
     /**
      * The reply that a command must have.
@@ -132,8 +133,15 @@ public final class CoreModel {
     public static boolean isOfReplicas(RequestedOperation operation) {
         return operation.service() == CoreCommands.TAG
                 && switch (parse(operation.payload()).getCommandCase()) {
-                    case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED, ACCUSE, CONFIRM_CONVICTED, TAKE_OVER, RECALL ->
-                        true;
+                    case CLOCK_READING,
+                            REJOIN,
+                            ENDORSE,
+                            ANNOUNCE,
+                            STARTED,
+                            ACCUSE,
+                            CONFIRM_CONVICTED,
+                            TAKE_OVER,
+                            RECALL -> true;
                     default -> false;
                 };
     }

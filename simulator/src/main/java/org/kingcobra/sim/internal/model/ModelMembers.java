@@ -2,7 +2,6 @@ package org.kingcobra.sim.internal.model;
 
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -368,7 +367,7 @@ final class ModelMembers {
             found.expect(
                     "the incarnation of a member",
                     nonces.getOrDefault(member.key(), Roster.VACANT.bytes()),
-                    Iterables.get(actual.nonces(), replicaId, ByteString.EMPTY));
+                    replicaId < actual.nonces().size() ? actual.nonces().get(replicaId) : "missing");
         });
     }
 }
