@@ -246,13 +246,19 @@ final class CoreActors {
         for (Identity member : someMembers(3)) {
             if (!member.id().equals(group.genesis.replicas().get(0))) {
                 ByteString lift = AuthorityCommands.lift(member.id(), "mended").in(newest().number());
-                authority.keys().subList(0, authority.threshold()).forEach(key -> send(group.identity(key), CoreModel.parse(lift)));
+                authority
+                        .keys()
+                        .subList(0, authority.threshold())
+                        .forEach(key -> send(group.identity(key), CoreModel.parse(lift)));
             }
             Attestation.Builder nonsense = Attestation.newBuilder()
                     .setGroup(group.genesis.groupId().bytes())
                     .setReplica(newest().replicaIdOf(member.id()))
                     .setSequence(executor.sequence() + 2);
-            send(member, CoreModel.parse(CoreCommands.accuseOfReply(SignedReplies.alone(member, nonsense, ByteString.EMPTY), 0)));
+            send(
+                    member,
+                    CoreModel.parse(
+                            CoreCommands.accuseOfReply(SignedReplies.alone(member, nonsense, ByteString.EMPTY), 0)));
         }
     }
 
