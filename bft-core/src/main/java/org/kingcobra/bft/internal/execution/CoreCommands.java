@@ -242,12 +242,14 @@ public final class CoreCommands {
     private static Reply checkRecall(Ordered command, RecallProto recall) {
         long first = recall.getFirstOperation();
         int count = recall.getOperations();
+        // The window remembers an envelope's results only at its end, so it would call them not executed.
+        long own = command.operation().number() - command.origin().operationIndex();
         if (command.payload().size() > RECALL_BYTES_MAX
                 || first < 1
                 || count < 1
                 || count > Limits.ENVELOPE_OPERATIONS_MAX
-                || first > command.operation().number() - count) {
-            return Reply.malformed("expected the numbers of one envelope, below that of the recall");
+                || first > own - count) {
+            return Reply.malformed("expected the numbers of one envelope, below those of the recall's envelope");
         }
         return Reply.DONE;
     }

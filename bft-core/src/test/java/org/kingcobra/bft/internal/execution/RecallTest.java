@@ -103,6 +103,15 @@ class RecallTest {
     }
 
     @Test
+    void aRecallOfItsOwnEnvelopeIsRefusedAndCallsNoExecutedOperationAhead() {
+        List<Execution.Answer> leaves =
+                order(1, 1, List.of(fill(1, 8).get(0), recall(1, 1).get(0)));
+
+        assertEquals(1, leaves.size());
+        assertTrue(replies(leaves.get(0)).get(1).is(CoreStatus.MALFORMED_COMMAND));
+    }
+
+    @Test
     void theLargestAnswerCanBeRecalledAndIsChargedToItsClient() {
         int count = 5;
         for (int i = 1; i <= count; i++) {

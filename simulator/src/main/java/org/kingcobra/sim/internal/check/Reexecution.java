@@ -274,7 +274,7 @@ final class Reexecution implements Check, Order {
                 CoreModel.Step step = new CoreModel.Step(
                         event.sequence(),
                         envelope.client(),
-                        envelope.firstOperation() + index,
+                        envelope.firstOperation(),
                         windows.isLatest(envelope, index),
                         windows.isAtFloor(envelope, index),
                         services.clock().nowMicros());

@@ -44,13 +44,13 @@ public final class CoreModel {
     /**
      * A core command in its place in the order.
      *
-     * @param number the number of the operation
+     * @param firstNumber the number of the first operation in its envelope
      * @param isLatest whether no operation of its instance with a higher number was executed before
      * @param isAtFloor whether all lower numbers of its instance have expired
      * @param nowMicros agreed time
      */
     public record Step(
-            long sequence, ClientId sender, long number, boolean isLatest, boolean isAtFloor, long nowMicros) {}
+            long sequence, ClientId sender, long firstNumber, boolean isLatest, boolean isAtFloor, long nowMicros) {}
 
     /**
      * The reply that a command must have.
@@ -184,7 +184,7 @@ public final class CoreModel {
                 require(takesTurn(step, command), CoreRefusal.SECOND_READING_IN_A_BATCH);
             }
             case STARTED -> require(current.replicaIdOf(step.sender()) >= 0, CoreRefusal.START_OF_NO_MEMBER);
-            case RECALL -> require(isWellFormed(command.getRecall(), step.number()), CoreRefusal.RECALL_MALFORMED);
+            case RECALL -> require(isWellFormed(command.getRecall(), step.firstNumber()), CoreRefusal.RECALL_MALFORMED);
             case REJOIN -> members.rejoin(step, command.getRejoin().getNonce());
             case ENDORSE -> {
                 require(takesTurn(step, command), CoreRefusal.SECOND_ENDORSEMENT_IN_A_BATCH);
@@ -223,11 +223,11 @@ public final class CoreModel {
         };
     }
 
-    private static boolean isWellFormed(RecallProto recall, long number) {
+    private static boolean isWellFormed(RecallProto recall, long firstNumber) {
         return recall.getFirstOperation() >= 1
                 && recall.getOperations() >= 1
                 && recall.getOperations() <= Limits.ENVELOPE_OPERATIONS_MAX
-                && recall.getFirstOperation() <= number - recall.getOperations();
+                && recall.getFirstOperation() <= firstNumber - recall.getOperations();
     }
 
     private Prediction proposed() {
