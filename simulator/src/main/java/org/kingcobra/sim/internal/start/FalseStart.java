@@ -63,7 +63,7 @@ final class FalseStart {
     }
 
     /** A Byzantine replica has got this frame, or its own start has made it. */
-    void learn(int from, Frame frame) {
+    void learn(int from, StartFrame frame) {
         if (frame.kind() == FrameKind.BOOT_TOKEN && foundings.isTokenOf(from, frame.payload())) {
             List<ByteString> known = tokens.computeIfAbsent(from, unused -> new ArrayList<>());
             known.remove(frame.payload());
@@ -95,7 +95,7 @@ final class FalseStart {
     }
 
     /** The frames that go to a peer in place of a true one. */
-    List<Frame> instead(int from, int to, Frame frame) {
+    List<StartFrame> instead(int from, int to, StartFrame frame) {
         if (!falsified.contains(frame.kind()) || random.below(4) == 0) {
             return List.of(frame);
         } else if (random.below(6) == 0) {
@@ -105,7 +105,7 @@ final class FalseStart {
         return slot.map(led -> propose(from, led)).orElseGet(() -> make(from, to, frame.kind()));
     }
 
-    private static Optional<Slot> proposal(Frame frame) {
+    private static Optional<Slot> proposal(StartFrame frame) {
         Message message = MessageCodec.decode(frame.payload()).orElseThrow();
         if (message instanceof Message.Propose propose) {
             return Optional.of(propose.vote().slot());
@@ -116,19 +116,19 @@ final class FalseStart {
     }
 
     /** The frames of one tick of a link. The last may be the true announcement, so that the peer orders with the sender. */
-    List<Frame> unasked(int from, int to, int ageTicks, LinkHistory truth) {
+    List<StartFrame> unasked(int from, int to, int ageTicks, LinkHistory truth) {
         if (ageTicks >= UNASKED_TICKS) {
-            return ageTicks == UNASKED_TICKS && random.below(4) > 0 ? List.of(Frame.of(truth)) : List.of();
+            return ageTicks == UNASKED_TICKS && random.below(4) > 0 ? List.of(StartFrame.of(truth)) : List.of();
         }
         FrameKind kind = random.pick(KINDS);
         return falsified.contains(kind) && random.below(2) == 0 ? make(from, to, kind) : List.of();
     }
 
-    private List<Frame> make(int from, int to, FrameKind kind) {
+    private List<StartFrame> make(int from, int to, FrameKind kind) {
         return switch (kind) {
-            case BOOT_TOKEN -> List.of(new Frame(kind, random.below(2) == 0 ? anyToken(from) : falseToken(from)));
-            case WITNESS -> List.of(Frame.of(witness(from, to)));
-            case HISTORY -> List.of(Frame.of(announcement(from, to)));
+            case BOOT_TOKEN -> List.of(new StartFrame(kind, random.below(2) == 0 ? anyToken(from) : falseToken(from)));
+            case WITNESS -> List.of(StartFrame.of(witness(from, to)));
+            case HISTORY -> List.of(StartFrame.of(announcement(from, to)));
             default -> founding(from);
         };
     }
@@ -233,26 +233,27 @@ final class FalseStart {
         return foundings.voters().sign(from, site.settings(from).identity(), kind, slot, digest);
     }
 
-    private List<Frame> founding(int from) {
+    private List<StartFrame> founding(int from) {
         FoundingProof proof = proofs.isEmpty() || random.below(2) == 0 ? falseProof(from) : random.pick(proofs);
         return switch (random.below(6)) {
-            case 0 -> List.of(new Frame(FrameKind.FOUNDING, nonce()));
-            case 1, 2 -> List.of(Frame.of(new Message.Decided(proof.decision(), Batch.of(List.of(proof.tokens())))));
+            case 0 -> List.of(new StartFrame(FrameKind.FOUNDING, nonce()));
+            case 1, 2 ->
+                List.of(StartFrame.of(new Message.Decided(proof.decision(), Batch.of(List.of(proof.tokens())))));
             default -> propose(from, FIRST_SLOT);
         };
     }
 
     /** Proposes a list, and votes for it at once. Peers often get the same list, so that a false one could be decided. */
-    private List<Frame> propose(int from, Slot slot) {
+    private List<StartFrame> propose(int from, Slot slot) {
         if (lastProposal.isEmpty() || random.below(4) == 0) {
             lastProposal = Optional.of(random.below(2) == 0 ? Batch.of(List.of(trueList())) : falseBatch());
             proposed.addAll(lastProposal.get().envelopes());
         }
         Batch batch = lastProposal.get();
         return List.of(
-                Frame.of(new Message.Propose(sign(from, SignedKind.PROPOSE, slot, batch.digest()), batch)),
-                Frame.of(new Message.VoteMessage(sign(from, SignedKind.WRITE, slot, batch.digest()))),
-                Frame.of(new Message.VoteMessage(sign(from, SignedKind.ACCEPT, slot, batch.digest()))));
+                StartFrame.of(new Message.Propose(sign(from, SignedKind.PROPOSE, slot, batch.digest()), batch)),
+                StartFrame.of(new Message.VoteMessage(sign(from, SignedKind.WRITE, slot, batch.digest()))),
+                StartFrame.of(new Message.VoteMessage(sign(from, SignedKind.ACCEPT, slot, batch.digest()))));
     }
 
     /** The entries of Q drawn voters, by ascending id. A few have old tokens. */

@@ -168,7 +168,7 @@ public final class SimBoots {
     private static final class Link {
         private final BootProcess to;
         private final long meanDelayMicros;
-        private final ArrayDeque<Frame> inFlight = new ArrayDeque<>();
+        private final ArrayDeque<StartFrame> inFlight = new ArrayDeque<>();
         private int ageTicks;
 
         Link(BootProcess to, long meanDelayMicros) {
@@ -249,7 +249,7 @@ public final class SimBoots {
             });
         }
 
-        private void receive(int from, Frame frame) {
+        private void receive(int from, StartFrame frame) {
             step(nowMicros -> {
                 check.receives(from, frame);
                 if (site.isByzantine(id)) {
@@ -265,7 +265,7 @@ public final class SimBoots {
             });
         }
 
-        private void transmit(int peer, Frame frame) {
+        private void transmit(int peer, StartFrame frame) {
             Link link = links.get(peer);
             if (link != null) {
                 link.inFlight.add(frame);
@@ -277,7 +277,7 @@ public final class SimBoots {
             }
         }
 
-        private void send(int peer, Frame frame) {
+        private void send(int peer, StartFrame frame) {
             check.sends(peer, frame, folder(id).isCopy());
             if (site.isByzantine(id)) {
                 faulty.learn(id, frame);
@@ -315,14 +315,14 @@ public final class SimBoots {
 
         @Override
         public void send(int peer, FrameKind kind, ByteString payload) {
-            send(peer, new Frame(kind, payload));
+            send(peer, new StartFrame(kind, payload));
         }
 
         @Override
         public void announce(int peer, LinkHistory own) {
             LinkHistory.Builder frame = own.toBuilder();
             site.newestSignedBy(id, peer).ifPresent(vote -> frame.setYourVote(MessageCodec.encode(vote)));
-            send(peer, Frame.of(frame.build()));
+            send(peer, StartFrame.of(frame.build()));
         }
 
         @Override

@@ -135,7 +135,7 @@ final class StartCheck {
         peers.unlinked(peer);
     }
 
-    void receives(int peer, Frame frame) {
+    void receives(int peer, StartFrame frame) {
         switch (frame.kind()) {
             case BOOT_TOKEN -> {
                 peers.token(peer, frame.payload());
@@ -162,7 +162,7 @@ final class StartCheck {
     }
 
     /** @param isCopy whether the folder may lack earlier votes through no fault of the process */
-    void sends(int peer, Frame frame, boolean isCopy) {
+    void sends(int peer, StartFrame frame, boolean isCopy) {
         switch (frame.kind()) {
             case BOOT_TOKEN -> {
                 expect(frame.payload().equals(record.getToken()), "it sends another token than its folder's");

@@ -10,17 +10,17 @@ import org.kingcobra.bft.internal.wire.LinkHistory;
 import org.kingcobra.bft.internal.wire.LinkWitness;
 
 /** A frame of a start, as it crosses a link. */
-record Frame(FrameKind kind, ByteString payload) {
-    static Frame of(LinkWitness answer) {
-        return new Frame(FrameKind.WITNESS, answer.toByteString());
+record StartFrame(FrameKind kind, ByteString payload) {
+    static StartFrame of(LinkWitness answer) {
+        return new StartFrame(FrameKind.WITNESS, answer.toByteString());
     }
 
-    static Frame of(LinkHistory announcement) {
-        return new Frame(FrameKind.HISTORY, announcement.toByteString());
+    static StartFrame of(LinkHistory announcement) {
+        return new StartFrame(FrameKind.HISTORY, announcement.toByteString());
     }
 
-    static Frame of(Message founding) {
-        return new Frame(FrameKind.FOUNDING, MessageCodec.encode(founding));
+    static StartFrame of(Message founding) {
+        return new StartFrame(FrameKind.FOUNDING, MessageCodec.encode(founding));
     }
 
     LinkWitness witness() {
