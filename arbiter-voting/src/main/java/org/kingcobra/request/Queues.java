@@ -30,9 +30,9 @@ final class Queues {
             return Math.min(capacity - items, (MarketLimits.QUEUE_BYTES - bytes) / MarketLimits.occupiedBytes(body));
         }
 
-        WorkQueue with(ByteString body) {
+        WorkQueue with(long number, ByteString body) {
             return new WorkQueue(
-                    capacity, items + 1, bytes + MarketLimits.occupiedBytes(body), Math.addExact(nextNumber, 1));
+                    capacity, items + 1, bytes + MarketLimits.occupiedBytes(body), Math.addExact(number, 1));
         }
 
         WorkQueue without(ByteString body) {
@@ -92,9 +92,9 @@ final class Queues {
         WorkQueue queue = queues.require(command.queue(), MarketStatus.QUEUE_UNKNOWN);
         int freeItems = queue.freeItems(command.body());
         call.require(freeItems > 0, MarketStatus.QUEUE_FULL);
-        long number = queue.nextNumber();
+        long number = Math.max(queue.nextNumber(), call.context().idFloor());
         ready.put(new NamedPosition(command.queue(), number), new QueueItem(number, call.client(), 0, command.body()));
-        queues.replace(command.queue(), queue.with(command.body()));
+        queues.replace(command.queue(), queue.with(number, command.body()));
         queues.use(command.queue(), call);
         return new EnqueuedItem(number, freeItems - 1);
     }

@@ -39,7 +39,7 @@ final class Suggestions {
     }
 
     private long make(MakeSuggestion command, Invocation call) {
-        long number = made.update(count -> count + 1);
+        long number = made.update(last -> Math.max(last, call.context().idFloor()) + 1);
         Suggestion suggestion = new Suggestion(number, call.client(), command.text(), Suggestion.State.OPEN, "");
         open.open(number, suggestion, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
         return number;
