@@ -1,13 +1,18 @@
 package org.kingcobra.bft.model;
 
 import com.google.common.collect.ImmutableSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
 
 /**
  * Checks for the library's own bugs. Unlike {@code assert}, they are always on. A replica that stops only counts
  * against f, but one that continues with a wrong state gives wrong answers.
  */
 public final class Invariants {
-    /** Longer chains of causes are not searched. */
+    /** Further causes and suppressed exceptions are not searched. */
     private static final int CAUSES_MAX = 32;
 
     /**
@@ -57,19 +62,47 @@ public final class Invariants {
 
     /**
      * Classifies an exception or error of a service. It returns if all replicas meet the failure alike, so that they
-     * can continue.
+     * can continue. Otherwise this replica must stop, because others may have executed the command. The causes and the
+     * suppressed exceptions count too.
      *
-     * @throws VirtualMachineError if that is the failure or one of its causes, such as a lack of memory. It is local to
-     *     this replica, which must stop, because others may have executed the command
+     * @throws VirtualMachineError if the JVM has failed, as for a lack of memory
+     * @throws LinkageError if a class has failed to load, link or initialize; the message names the class
      */
     public static void stopUnlessCommon(Throwable thrown) {
-        Throwable cause = thrown;
-        for (int i = 0; cause != null && i < CAUSES_MAX; i++) {
-            if (cause instanceof VirtualMachineError && !isCommon(cause)) {
-                throw (VirtualMachineError) cause;
+        List<Throwable> related = new ArrayList<>(List.of(thrown));
+        for (int i = 0; i < related.size() && i < CAUSES_MAX; i++) {
+            Throwable each = related.get(i);
+            if (each instanceof VirtualMachineError local && !isCommon(local)) {
+                throw local;
+            } else if (each instanceof LinkageError named && named.getClass() == LinkageError.class) {
+                throw named;
             }
-            cause = cause.getCause();
+            Optional<String> unlinked = unlinkedClass(each);
+            if (unlinked.isPresent()) {
+                throw new LinkageError(unlinked.get(), thrown);
+            }
+            Optional.ofNullable(each.getCause()).ifPresent(related::add);
+            Collections.addAll(related, each.getSuppressed());
         }
+    }
+
+    /** The JVM wraps the exceptions of a static initializer, but lets its errors pass. Later uses of the class fail to link. */
+    private static Optional<String> unlinkedClass(Throwable thrown) {
+        Throwable first =
+                thrown instanceof ExceptionInInitializerError && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (thrown instanceof Error && !(thrown instanceof NoClassDefFoundError)) {
+            for (StackTraceElement frame : first.getStackTrace()) {
+                if (frame.getMethodName().equals("<clinit>")) {
+                    return Optional.of("the static initializer of " + frame.getClassName() + " threw " + first);
+                }
+            }
+        }
+        return thrown instanceof LinkageError
+                        || thrown instanceof ClassNotFoundException
+                        || thrown instanceof TypeNotPresentException
+                        || thrown instanceof ServiceConfigurationError
+                ? Optional.of(thrown.toString())
+                : Optional.empty();
     }
 
     private static boolean isCommon(Throwable thrown) {

@@ -9,6 +9,7 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.function.Function;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Invariants;
 
 /** Converts values to bytes and back. Equal values give equal bytes. */
 public interface Codec<T> {
@@ -114,6 +115,7 @@ public interface Codec<T> {
                 try {
                     return toValue.apply(parser.parseFrom(bytes));
                 } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+                    Invariants.stopUnlessCommon(e);
                     throw new MalformedStateException("expected a message of state: " + e.getMessage(), e);
                 }
             }

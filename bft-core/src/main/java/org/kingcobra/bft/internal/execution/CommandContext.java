@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
-import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
 import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
@@ -128,7 +127,7 @@ final class CommandContext {
         try {
             reply = apply(route);
         } catch (Throwable thrown) {
-            stopUnlessCommon(thrown);
+            env.failures().stopUnlessCommon(thrown);
             if (work.isExhausted() && isUndoable) {
                 throw thrown;
             }
@@ -216,7 +215,7 @@ final class CommandContext {
                 return reply;
             });
         } catch (Throwable thrown) {
-            stopUnlessCommon(thrown);
+            env.failures().stopUnlessCommon(thrown);
             String during = description.get() + " in batch " + command.sequence();
             env.failures().add(new ServiceFailure(services.name(position), during, thrown));
             Reply failed = ServiceFailure.reply(thrown, /* isUndone= */ true);
@@ -335,6 +334,7 @@ final class CommandContext {
             return reply;
         }
 
+        @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
         private Reply routed(int service, ByteString payload, BiFunction<Route, Ordered, Reply> run) {
             Route route = services.route(service, payload);
             if (route.refusal().isPresent()) {
@@ -353,6 +353,9 @@ final class CommandContext {
             callDepth++;
             try {
                 return run.apply(route, inner);
+            } catch (Throwable thrown) {
+                env.failures().stopUnlessCommon(thrown);
+                throw thrown;
             } finally {
                 callDepth--;
             }

@@ -3,8 +3,10 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.Invariants;
 
 /**
  * An exception of a service, which is a bug that all replicas meet alike. It is for the log only. No text of an
@@ -18,8 +20,7 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
 
     /**
      * The reply to a command in which a service threw: the name of the exception's class, and whether changes remain.
-     * All errors have one name. If the static initializer of a class fails, the first replica in a JVM gets the error
-     * itself or an {@link ExceptionInInitializerError}, and all others get a {@link NoClassDefFoundError}.
+     * All errors have one name, because a stack that overflows within the JDK may end in another error.
      */
     public static Reply reply(Throwable thrown, boolean isUndone) {
         String name = thrown instanceof Error ? ERROR_NAME : thrown.getClass().getName();
@@ -46,13 +47,29 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
 
         private final List<ServiceFailure> failures = new ArrayList<>();
 
+        private @Nullable Error local;
+
+        /** As {@link Invariants#stopUnlessCommon}, and remembers the error, because a calling service may catch it. */
+        void stopUnlessCommon(Throwable thrown) {
+            try {
+                Invariants.stopUnlessCommon(thrown);
+            } catch (LinkageError | VirtualMachineError e) {
+                local = e;
+                throw e;
+            }
+        }
+
         void add(ServiceFailure failure) {
             if (failures.size() < KEPT_MAX) {
                 failures.add(failure);
             }
         }
 
+        /** Throws a remembered error, so that its batch gets no answers. */
         List<ServiceFailure> take() {
+            if (local != null) {
+                throw local;
+            }
             List<ServiceFailure> taken = ImmutableList.copyOf(failures);
             failures.clear();
             return taken;

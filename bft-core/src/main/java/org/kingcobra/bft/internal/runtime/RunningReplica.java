@@ -509,6 +509,10 @@ public final class RunningReplica implements ReplicaHandle {
                 }
             } catch (UnfitServicesException | ForkException e) {
                 stopKeepingFiles(String.valueOf(e.getMessage()));
+            } catch (LinkageError e) {
+                LOG.error("replica {} stops", replicaId, e);
+                stopKeepingFiles("a class does not load or link on this host (" + e.getMessage()
+                        + "). It has signed no result for that, and its files are kept: start it with the right jars");
             } catch (InterruptedException e) {
                 halt("its thread was interrupted");
             } catch (Throwable thrown) {

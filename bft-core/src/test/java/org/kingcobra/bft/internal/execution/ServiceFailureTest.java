@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
@@ -46,8 +47,7 @@ class ServiceFailureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"exception", "checked", "assertion", "invariant", "linkage", "overflow", "impossible length"})
+    @ValueSource(strings = {"exception", "checked", "assertion", "invariant", "overflow", "impossible length"})
     void aDeterministicFailureIsRefusedWithoutATrace(String what) {
         var before = harness.stateRoots().get("shelf");
         Throwable thrown = common(what).orElseThrow();
@@ -66,15 +66,16 @@ class ServiceFailureTest {
 
     /** The first replica in a JVM gets another error than those after it. */
     @ParameterizedTest
-    @ValueSource(strings = {"initializer exception", "initializer assertion", "initializer overflow"})
-    void aFailingStaticInitializerHasTheSameReplyAtEveryReplica(String what) {
-        ServiceHarness second = ServiceHarness.with(Shelf.MOUNT, Critic.MOUNT).expectingFailures();
-        ByteString command = ByteString.copyFromUtf8("apply " + what);
+    @CsvSource({"exception, FailsWithException", "assertion, FailsWithAssertion", "overflow, FailsWithOverflow"})
+    void aFailingStaticInitializerStopsEachReplicaThatMeetsItAndIsNamed(String what, String type) {
+        for (int replica = 0; replica < 2; replica++) {
+            ServiceHarness next = ServiceHarness.with(Shelf.MOUNT, Critic.MOUNT).expectingFailures();
+            ByteString command = ByteString.copyFromUtf8("apply initializer " + what);
 
-        Reply reply = harness.execute(ALICE, Shelf.TAG, command);
+            LinkageError error = assertThrows(LinkageError.class, () -> next.execute(ALICE, Shelf.TAG, command));
 
-        assertTrue(reply.is(CoreStatus.SERVICE_FAILED));
-        assertEquals(reply, second.execute(ALICE, Shelf.TAG, command));
+            assertTrue(String.valueOf(error.getMessage()).contains(type), error.getMessage());
+        }
     }
 
     /** Four bytes from a client must not stop the group: the heap's size has no part in this. */
@@ -215,7 +216,6 @@ class ServiceFailureTest {
                     case "checked" -> new IOException("thrown without being declared, as in Kotlin");
                     case "assertion" -> new AssertionError("a bug");
                     case "invariant" -> new BrokenInvariantError("a bug");
-                    case "linkage" -> new NoClassDefFoundError("org/example/NotOnTheClassPath");
                     case "overflow" -> new StackOverflowError();
                     case "impossible length" ->
                         new IllegalStateException(new OutOfMemoryError("Requested array size exceeds VM limit"));
