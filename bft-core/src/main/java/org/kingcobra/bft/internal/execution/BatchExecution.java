@@ -40,6 +40,7 @@ final class BatchExecution {
     private final WorkShares shares;
     private int commandIndex;
     private long answerBytes;
+    private long dueSteps;
 
     BatchExecution(
             BatchExecutor.Environment env, long sequence, Digest chainHead, BatchExecutor.OperationListener listener) {
@@ -271,7 +272,9 @@ final class BatchExecution {
     private Transition notifyTimeAdvanced(Ordered command, int position) {
         CommandContext context = new CommandContext(env, command);
         return guarded(env.services().name(position), context, () -> {
+            long stepsBefore = env.journal().work().stepsLeft();
             Reply reply = context.notifyTimeAdvanced(position);
+            dueSteps += stepsBefore - env.journal().work().stepsLeft();
             if (!reply.effective()) {
                 throw new IllegalStateException("a service refused what follows from the time: " + reply);
             }
@@ -321,6 +324,7 @@ final class BatchExecution {
                 List.copyOf(answers),
                 tree,
                 List.copyOf(workDone),
+                dueSteps + workDone.stream().mapToLong(EnvelopeWork::steps).sum(),
                 env.failures().take());
     }
 

@@ -14,6 +14,7 @@ import org.kingcobra.bft.model.Digest;
  * @param chainHead the digest over all batches so far and their replies
  * @param leaves one for each executed envelope, then one for each event and each recalled envelope
  * @param work the work for each executed envelope
+ * @param steps the metered work of all envelopes, and of all that has fallen due
  * @param failures the exceptions of services in this batch and in the reads before it, for the log
  */
 public record Execution(
@@ -22,10 +23,11 @@ public record Execution(
         List<Answer> leaves,
         MerkleTree tree,
         List<EnvelopeWork> work,
+        long steps,
         List<ServiceFailure> failures) {
     /** An outcome without pending envelopes or failures. */
     public Execution(long sequence, Digest chainHead, List<Answer> leaves, MerkleTree tree) {
-        this(sequence, chainHead, leaves, tree, List.of(), List.of());
+        this(sequence, chainHead, leaves, tree, List.of(), 0, List.of());
     }
 
     /**

@@ -52,8 +52,10 @@ public sealed interface LogRecord {
     /**
      * The replica has answered this batch, which led from one chain head to the other. No message waits for this
      * record.
+     *
+     * @param steps the metered work of the batch
      */
-    record Executed(long sequence, Digest previousHead, Digest chainHead) implements LogRecord {
+    record Executed(long sequence, Digest previousHead, Digest chainHead, long steps) implements LogRecord {
 
         @Override
         public boolean isAwaited() {

@@ -52,7 +52,8 @@ public final class LogRecordCodec {
             encoded.setExecuted(ExecutedProto.newBuilder()
                     .setSequence(executed.sequence())
                     .setPreviousHead(executed.previousHead().bytes())
-                    .setChainHead(executed.chainHead().bytes()));
+                    .setChainHead(executed.chainHead().bytes())
+                    .setSteps(executed.steps()));
         } else {
             throw new IllegalArgumentException("unknown log record: " + entry);
         }
@@ -82,7 +83,8 @@ public final class LogRecordCodec {
                 new LogRecord.Executed(
                         entry.getExecuted().getSequence(),
                         new Digest(entry.getExecuted().getPreviousHead()),
-                        new Digest(entry.getExecuted().getChainHead()));
+                        new Digest(entry.getExecuted().getChainHead()),
+                        entry.getExecuted().getSteps());
             case RECORD_NOT_SET -> throw new IllegalArgumentException("expected a record of the log");
         };
     }

@@ -9,7 +9,7 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Logs the chain head of each answered batch, and compares a replay with that log. So changed code never signs a second
+ * Logs the chain head and the work of each answered batch, and compares a replay with that log. So changed code never signs a second
  * answer.
  */
 final class AnswerLog {
@@ -40,19 +40,26 @@ final class AnswerLog {
      * Logs or compares a batch's answers, before they are sent. A record that began at another chain head is ignored.
      * It comes from a run that had diverged, and whose state was replaced since.
      *
-     * @throws UnfitServicesException if an earlier run answered the same batch differently
+     * @throws UnfitServicesException if an earlier run answered the same batch differently, or with other work
      */
     void add(Digest previousHead, Execution execution) {
         long sequence = execution.sequence();
+        long steps = execution.steps();
         LogRecord.Executed before = earlier.remove(sequence);
         if (before == null || !before.previousHead().equals(previousHead)) {
-            barrier.append(new LogRecord.Executed(sequence, previousHead, execution.chainHead()));
+            barrier.append(new LogRecord.Executed(sequence, previousHead, execution.chainHead(), steps));
         } else if (!before.chainHead().equals(execution.chainHead())) {
             throw new UnfitServicesException(
                     "its services answer batch " + sequence
                             + " differently than this replica did before: they have changed without a new version, or are not"
                             + " deterministic. Its files are kept: start the release that gave those answers. If that release was"
                             + " wrong at this replica alone, move its folder away, so that it fetches the group's state",
+                    /* lacksVersion= */ false);
+        } else if (before.steps() != steps) {
+            throw new UnfitServicesException(
+                    "its services do " + steps + " steps of work in batch " + sequence + ", and did " + before.steps()
+                            + " before. Work decides where a full batch ends, so other writes or range reads need a new"
+                            + " version. Its files are kept: start the previous release, and put the change under a new version",
                     /* lacksVersion= */ false);
         }
     }

@@ -24,16 +24,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.Shop;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.Codec;
 
 /** Services change in an embedded group: while it runs, and between two starts from its folder. */
 class UpgradeIT {
@@ -92,6 +95,48 @@ class UpgradeIT {
                                 client.execute("add").text())),
                 NEW,
                 BILLING);
+    }
+
+    /** Each command writes a price. One that says "refund" needs a library. */
+    private static Mount till(boolean hasLibrary, boolean skipsEqualWrites) {
+        return new Mount(Shop.TAG, "till", space -> {
+            var prices = space.map("prices", Codec.LONG, Codec.LONG);
+            return (command, context) -> {
+                if (!hasLibrary && command.payload().toStringUtf8().equals("refund")) {
+                    throw new NoClassDefFoundError("org/example/Fees");
+                } else if (!skipsEqualWrites || !prices.contains(1L)) {
+                    prices.put(1L, 199L);
+                }
+                return Reply.DONE;
+            };
+        });
+    }
+
+    @Test
+    void aReplicaThatLacksAClassStopsUnconvictedAndStartsAgainWithIt() throws Exception {
+        durability = Durability.DURABLE;
+        try (ReplicaGroup group = Replicas.embedded(4, options(), till(true, false));
+                Client client = group.client(Identities.generate())) {
+            install(group, 3, till(false, false));
+            CompletableFuture<String> stop = new CompletableFuture<>();
+            group.onStop(stopped -> stop.complete(stopped.replica() + ": " + stopped.reason()));
+            add(client, 2);
+            client.execute("refund").orThrow();
+            assertTrue(stop.get(1, TimeUnit.MINUTES).matches("3: .*org/example/Fees.*"), stop.get());
+            group.restart(3, till(true, false));
+            group.crash(0);
+            client.execute("refund").orThrow();
+            assertEquals(List.of(), FaultRecord.read(client).convictions());
+            assertEquals(List.of(), client.faults());
+        }
+    }
+
+    /** The work of a command decides where a full batch ends, so such a replica would be convicted in a burst. */
+    @Test
+    void codeThatSavesWritesWithoutAVersionDoesNotStart() {
+        run(client -> add(client, 3), till(true, false));
+        assertRefused("other writes or range reads need a new version", () -> run(client -> {}, till(true, true)));
+        run(client -> add(client, 1), till(true, false));
     }
 
     @Test

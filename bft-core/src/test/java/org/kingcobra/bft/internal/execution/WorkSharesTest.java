@@ -63,6 +63,27 @@ class WorkSharesTest {
 
     private final ServiceHarness harness = ServiceHarness.with(Miner.MOUNT);
 
+    /** A replay compares this figure, because the work of timers decides how many of them one clock reading fires. */
+    @Test
+    void theWorkOfABatchIncludesThatWhichHasFallenDue() {
+        BatchExecutor executor = ServiceHarness.with(new Mount(1, "ticker", space -> new Service() {
+                    @Override
+                    public Reply apply(Ordered command, Context context) {
+                        return Reply.DONE;
+                    }
+
+                    @Override
+                    public void onTime(Ordered cause, Context context) {
+                        space.work().spend(77);
+                    }
+                }))
+                .unwrap(BatchExecutor.class);
+        ByteString reading = new EnvelopeSigner(ServiceHarness.groupId(), ServiceHarness.identity("replica 0"))
+                .sign(1, 1, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(5))));
+        Execution execution = executor.apply(DecidedBatch.wrapping(1, List.of(reading.toByteArray())));
+        assertEquals(77, execution.steps() - execution.work().get(0).steps());
+    }
+
     private static ByteString envelope(Identity signer, int operations, String steps) {
         RequestedOperation operation = new RequestedOperation(1, ByteString.copyFromUtf8(steps));
         return new EnvelopeSigner(ServiceHarness.groupId(), signer)

@@ -73,7 +73,7 @@ class MessageCodecTest {
                 new LogRecord.Stopped(TestReplica.stop(1, 2).vote()),
                 new LogRecord.Led(new Slot(0, 1, 0)),
                 new LogRecord.Entered(new Slot(0, 1, 0)),
-                new LogRecord.Executed(1, Digest.ZERO, ONE.digest()),
+                new LogRecord.Executed(1, Digest.ZERO, ONE.digest(), 640),
                 new LogRecord.Decided(DECISION, ONE),
                 new LogRecord.Decided(DECISION, Optional.empty()));
     }
