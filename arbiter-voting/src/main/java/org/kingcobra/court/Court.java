@@ -8,8 +8,6 @@ import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
@@ -67,7 +65,8 @@ public final class Court implements StandingRegistry, MarketCourt {
     private final PriceNotes notes;
 
     private Court(Definition service, CourtRules rules, Capacity capacity) {
-        this.rules = rules;
+        this.rules = service.setting("rules", rules);
+        service.setting("limits", capacity);
         service.capacity(
                 Long.MAX_VALUE); // The CourtLimits bound the maps. A quota could keep a party from its defence.
         service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL);
@@ -120,9 +119,7 @@ public final class Court implements StandingRegistry, MarketCourt {
     }
 
     static Mount mount(CourtRules rules, Capacity capacity) {
-        return Services.mount(TAG, NAME, service -> new Court(service, rules, capacity))
-                .withConfiguration(Digest.of(RecordCodec.of(CourtRules.class).encode(rules))
-                        .bytes());
+        return Services.mount(TAG, NAME, service -> new Court(service, rules, capacity));
     }
 
     /** The mounts of a ledger, a market and a court, which share the court's authority. */

@@ -52,7 +52,7 @@ public final class RequestService {
 
         var unusedTopics = new Topics(service);
         var unusedQueues = new Queues(service);
-        var unusedSuggestions = new Suggestions(service, suggestionAuthority);
+        var unusedSuggestions = new Suggestions(service, service.setting("authority", suggestionAuthority));
         service.event(Removal.class);
         service.on(JointTransaction.Committed.class, (trade, call) -> admit(trade.transaction(), call));
         service.on(EscrowReleased.class, (release, call) -> requireForeign(release.id(), call));

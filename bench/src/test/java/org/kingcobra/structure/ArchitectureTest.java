@@ -74,7 +74,7 @@ class ArchitectureTest {
     private static final String REAL_FILES =
             "FileStorage FileDescriptors ReplicaFolder ArchiveFolder ReadOnlyStorage SetAsideFolder";
 
-    /** The packages that each package of bft-core may use beside {@code model} and {@code util}, by the last part of their names. */
+    /** The packages that each package of bft-core may use beside {@code model}, {@code text} and {@code util}, by the last part of their names. */
     private static final String CORE_LAYERS = """
             util:
             text:
@@ -245,7 +245,7 @@ class ArchitectureTest {
         Set<String> forbidden = new TreeSet<>();
         for (JavaClass type : all.that(in("bft.."))) {
             String from = lastPart(type);
-            String allowed = layers.containsKey(from) ? "model util " + from + layers.get(from) : "";
+            String allowed = layers.containsKey(from) ? "model util text " + from + layers.get(from) : "";
             type.getDirectDependenciesFromSelf().stream()
                     .map(dependency -> dependency.getTargetClass().getBaseComponentType())
                     .filter(in("bft.."))

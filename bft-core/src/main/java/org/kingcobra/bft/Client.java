@@ -36,7 +36,8 @@ public interface Client extends AutoCloseable {
     /**
      * Sends a command or query to the typed service that handles it, and waits for the answer.
      *
-     * @throws RefusedException if it was refused; {@link RefusedException#is} compares the reason
+     * @throws RefusedException if it was refused; {@link RefusedException#is} compares the reason. The reason is
+     *     {@link CoreStatus#TYPES_DIFFER} if this program's records do not fit the group's
      * @throws ClientException as {@link #execute(int, ByteString)} does
      * @throws IllegalArgumentException if the request cannot be encoded
      */
@@ -49,8 +50,9 @@ public interface Client extends AutoCloseable {
 
     /** As {@link #call(Request)}, for a command that is a generated protobuf message. */
     default <R> R call(Message command, Class<R> answer) {
-        return Answer.of(execute(NamedRequest.TAG, NamedRequest.payloadOf(command)), RecordCodec.of(answer))
-                .orThrow();
+        RecordCodec<R> answers = RecordCodec.of(answer);
+        Reply reply = execute(NamedRequest.TAG, NamedRequest.payloadOf(command, answers.hashes()));
+        return NamedRequest.answer(command, answers, reply).orThrow();
     }
 
     /**
@@ -108,12 +110,12 @@ public interface Client extends AutoCloseable {
      * As {@link #on(Class, Consumer)}, for the events that are published about one subject.
      *
      * @throws IllegalArgumentException if the type is an interface, or cannot be encoded
+     * @throws RefusedException with {@link CoreStatus#TYPES_DIFFER} if a service declares the event with other records. If
+     *     the group does not answer within two seconds, the check comes before the first event, and its failure is logged
      */
     default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
         checkArgument(!type.isInterface(), "expected the class of an event, got the interface %s", type.getName());
-        RecordCodec<E> codec = RecordCodec.of(type);
-        return subscribe(
-                NamedRequest.topic(type, subject), event -> listener.accept(Answer.decode(event.payload(), codec)));
+        return subscribe(NamedRequest.topic(type, subject), CheckedListener.of(this, RecordCodec.of(type), listener));
     }
 
     /**

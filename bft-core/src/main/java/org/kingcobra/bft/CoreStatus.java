@@ -33,7 +33,7 @@ public enum CoreStatus implements Status {
     /**
      * A service threw an exception, which is a bug that all replicas meet alike. The result is the name of the
      * exception's class, or {@code java.lang.Error} for every error. The message and the stack trace are in the
-     * replicas' logs.
+     * replicas' logs. A lack of memory and a class that does not load are not results: they stop the replica.
      *
      * <p>The changes of a {@link Service} are undone. Those of a {@link StateMachine} remain, and
      * {@link Reply#effective()} is then true.
@@ -77,7 +77,12 @@ public enum CoreStatus implements Status {
     /** No service in force has a command or query of this name. A new one is unknown until its version is in force. */
     UNKNOWN_REQUEST(41),
     /** The client would hold more of a typed service's capacity than would be left for all others. */
-    STORAGE_QUOTA_EXHAUSTED(42);
+    STORAGE_QUOTA_EXHAUSTED(42),
+    /**
+     * The client's records are neither an older nor a newer version of the group's, so the request was not executed. The
+     * result has the group's types, and a typed call names the difference.
+     */
+    TYPES_DIFFER(48);
 
     private final int code;
 

@@ -9,8 +9,8 @@ import org.kingcobra.bft.schema.RecordCodec;
 /**
  * The query by which a group describes its typed services, each at its version in force. {@link #ask} sends it.
  *
- * <p>Replicas answer it only as an unordered read, and refuse an ordered one as {@link CoreStatus#UNKNOWN_REQUEST}. The
- * names of fields are no part of the state, so a release that renames one cannot make a replica diverge.
+ * <p>Replicas answer it only as an unordered read, and refuse an ordered one as {@link CoreStatus#UNKNOWN_REQUEST}. So
+ * the encoding of a schema is no part of the state.
  *
  * @param page from 0
  */

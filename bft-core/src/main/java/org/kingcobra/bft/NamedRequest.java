@@ -4,6 +4,7 @@ import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
 import java.lang.reflect.Type;
 import java.util.Optional;
+import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
@@ -13,8 +14,11 @@ import org.kingcobra.bft.state.MalformedStateException;
  *
  * @param name the request's {@link RecordCodec#name()}
  * @param body its encoding
+ * @param requestHashes the {@link RecordCodec#hashes()} of the sender's request type. The group refuses the request as
+ *     {@link CoreStatus#TYPES_DIFFER} unless they fit its own. They are empty if the sender uses the group's schema
+ * @param answerHashes likewise for the answer's type
  */
-public record NamedRequest(String name, ByteString body) {
+public record NamedRequest(String name, ByteString body, ByteString requestHashes, ByteString answerHashes) {
     /** No service is mounted under this tag. The group passes the operation to the service that handles its name. */
     public static final int TAG = Integer.MAX_VALUE;
 
@@ -35,14 +39,25 @@ public record NamedRequest(String name, ByteString body) {
         }
     };
 
+    /** A request whose types the group does not check. */
+    public NamedRequest(String name, ByteString body) {
+        this(name, body, ByteString.EMPTY, ByteString.EMPTY);
+    }
+
     /**
      * The payload of a {@link Request} or of a generated protobuf message.
      *
      * @throws IllegalArgumentException if it cannot be encoded; the message names the field
      */
     public static ByteString payloadOf(Object request) {
+        return payloadOf(
+                request,
+                request instanceof Request<?> ? answerCodec(request.getClass()).hashes() : ByteString.EMPTY);
+    }
+
+    static ByteString payloadOf(Object request, ByteString answerHashes) {
         RecordCodec<Object> codec = RecordCodec.ofValue(request);
-        return new NamedRequest(codec.name(), codec.encode(request)).encode();
+        return new NamedRequest(codec.name(), codec.encode(request), codec.hashes(), answerHashes).encode();
     }
 
     /** The payload for an operation with the tag {@link #TAG}. */
@@ -59,7 +74,8 @@ public record NamedRequest(String name, ByteString body) {
     public static <T> Optional<T> decode(ByteString payload, Class<T> type) {
         RecordCodec<T> codec = RecordCodec.of(type);
         return decode(payload)
-                .filter(request -> request.name.equals(codec.name()))
+                .filter(request ->
+                        request.name.equals(codec.name()) && codec.fits(request.requestHashes, RecordCodec.NEWEST))
                 .flatMap(request -> asReplicasRead(codec, request.body));
     }
 
@@ -79,7 +95,19 @@ public record NamedRequest(String name, ByteString body) {
     /** The typed form of the reply to a request, such as one from {@link Client#retry}. */
     @SuppressWarnings("unchecked") // The codec is that of R.
     public static <R> Answer<R> answer(Request<R> request, Reply reply) {
-        return Answer.of(reply, (RecordCodec<R>) answerCodec(request.getClass()));
+        return answer(request, (RecordCodec<R>) answerCodec(request.getClass()), reply);
+    }
+
+    static <R> Answer<R> answer(Object request, RecordCodec<R> answers, Reply reply) {
+        if (!reply.is(CoreStatus.TYPES_DIFFER)) {
+            return Answer.of(reply, answers);
+        }
+        return Answer.refused(
+                CoreStatus.TYPES_DIFFER,
+                TypeCheck.explain(
+                        reply.text(),
+                        (subject, layout) -> (subject.equals(TypeCheck.ANSWER) ? answers : RecordCodec.ofValue(request))
+                                .differenceFrom(layout)));
     }
 
     /** The topic under which events of a type are published, about a subject or, if that is empty, about none. */

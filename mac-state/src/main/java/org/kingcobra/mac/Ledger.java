@@ -81,7 +81,7 @@ public final class Ledger implements Service, StakeRegistry {
     Ledger(LedgerConfiguration configuration, Definition service, TransferRule.Factory rules) {
         StateSpace space = service.space();
         service.capacity(Long.MAX_VALUE); // The configuration's budget bounds the maps.
-        state = new LedgerState(configuration, space);
+        state = new LedgerState(service.setting("configuration", configuration), space);
         rootProofs = new StateRootProofs(space);
         TransferRule rule = rules.create(state);
         transfers = new Transfers(state, rule, columns);

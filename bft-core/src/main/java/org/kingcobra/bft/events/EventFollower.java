@@ -33,6 +33,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.PositionLostException.Reason;
+import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.typed.ReadEvents.Outcome;
 import org.kingcobra.bft.internal.typed.ReadEvents.Position;
@@ -67,7 +68,7 @@ public final class EventFollower<E> implements AutoCloseable {
     /** The pause after a failed read, and the longest wait for a push. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record EventType<E>(String name, Function<ByteString, E> decoder) {}
+    private record EventType<E>(String name, Optional<RecordCodec<?>> codec, Function<ByteString, E> decoder) {}
 
     private final Client client;
     private final String service;
@@ -94,7 +95,13 @@ public final class EventFollower<E> implements AutoCloseable {
         this.client = client;
         this.service = service;
         types.forEach(type -> typesByTopic.put(subject.isEmpty() ? type.name() : type.name() + "/" + subject, type));
-        query = new ReadEvents(Start.POSITION, Position.START, List.copyOf(typesByTopic.keySet()));
+        query = new ReadEvents(
+                Start.POSITION,
+                Position.START,
+                List.copyOf(typesByTopic.keySet()),
+                typesByTopic.values().stream()
+                        .map(type -> type.codec().map(RecordCodec::hashes).orElse(ByteString.EMPTY))
+                        .toList());
     }
 
     /**
@@ -129,7 +136,9 @@ public final class EventFollower<E> implements AutoCloseable {
         } else {
             RecordCodec<? extends E> codec = RecordCodec.of(type);
             cases.add(new EventType<>(
-                    codec.name(), body -> Answer.of(Reply.done(body), codec).orThrow()));
+                    codec.name(),
+                    Optional.of(codec),
+                    body -> Answer.of(Reply.done(body), codec).orThrow()));
         }
     }
 
@@ -145,7 +154,7 @@ public final class EventFollower<E> implements AutoCloseable {
                 service,
                 subject,
                 names.stream()
-                        .map(name -> new EventType<ByteString>(name, body -> body))
+                        .map(name -> new EventType<ByteString>(name, Optional.empty(), body -> body))
                         .toList());
     }
 
@@ -165,7 +174,7 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     private void seek(Start start, Position after) {
-        query = new ReadEvents(start, after, query.topics());
+        query = new ReadEvents(start, after, query.topics(), query.hashes());
         reading = null;
         hasReadSinceSeek = false;
         dueNanos = System.nanoTime();
@@ -176,7 +185,8 @@ public final class EventFollower<E> implements AutoCloseable {
      *
      * @throws PositionLostException if the position is beyond the retention, or belongs to another history
      * @throws RefusedException with {@link CoreStatus#UNKNOWN_REQUEST} if no service of this name retains events, with
-     *     {@link CoreStatus#MALFORMED_COMMAND} if it declares none of the types, or if the group does not permit the client
+     *     {@link CoreStatus#MALFORMED_COMMAND} if it declares none of the types, with {@link CoreStatus#TYPES_DIFFER} if it
+     *     declares one with other records, or if the group does not permit the client
      * @throws ClientException if the client has ended permanently: it is closed or not permitted, or its embedded group has stopped
      * @throws IllegalStateException if the follower is closed, or this program's classes cannot read an event
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -289,7 +299,7 @@ public final class EventFollower<E> implements AutoCloseable {
                 page.events().stream().map(this::decode).toList();
         boolean isNew = !hasReadSinceSeek || !page.position().equals(query.after());
         boolean isCaughtUp = page.outcome() == Outcome.CAUGHT_UP;
-        query = new ReadEvents(Start.POSITION, page.position(), query.topics());
+        query = new ReadEvents(Start.POSITION, page.position(), query.topics(), query.hashes());
         hasReadSinceSeek = true;
         dueNanos = System.nanoTime() + (isCaughtUp ? PAUSE_NANOS : 0);
         return isNew ? Optional.of(new EventPage<>(events, positionOf(page.position()), isCaughtUp)) : Optional.empty();
@@ -301,6 +311,17 @@ public final class EventFollower<E> implements AutoCloseable {
                     CoreStatus.UNKNOWN_REQUEST,
                     "no service named " + service
                             + " retains events: check the name, or call retainEvents in a new version of it");
+        } else if (reply.is(CoreStatus.TYPES_DIFFER)) {
+            throw new RefusedException(
+                    CoreStatus.TYPES_DIFFER,
+                    TypeCheck.explain(
+                            reply.text(),
+                            (name, layout) -> typesByTopic.values().stream()
+                                    .filter(type -> type.name().equals(name))
+                                    .findFirst()
+                                    .flatMap(EventType::codec)
+                                    .map(codec -> codec.differenceFrom(layout))
+                                    .orElse(layout)));
         }
         ReadEvents.Page page =
                 Answer.of(reply, RecordCodec.of(ReadEvents.Page.class)).orThrow();

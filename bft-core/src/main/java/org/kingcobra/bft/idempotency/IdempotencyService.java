@@ -18,6 +18,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.idempotency.OutcomeStore.Recorded;
+import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.service.Definition;
@@ -114,6 +115,8 @@ public final class IdempotencyService {
 
     private IdempotencyService(Definition service, Duration retention, OptionalLong budgetBytes) {
         this.budgetBytes = budgetBytes;
+        service.setting("retention", retention);
+        service.setting("budgetBytes", budgetBytes.orElse(0));
         outcomes = new OutcomeStore(service, TimeUnit.MICROSECONDS.convert(retention));
         Definition outermost = service.guardedBy(call -> call.require(!isForwarding, IdempotencyStatus.NESTED_ID));
         outermost.command(ExecuteOnce.class, this::once);
@@ -168,10 +171,7 @@ public final class IdempotencyService {
                 retention.toSeconds() >= 1 && retention.compareTo(RETENTION_MAX) <= 0,
                 "expected request ids to hold between a second and ten years, got %s",
                 retention);
-        String settings =
-                "retention=" + retention + (budgetBytes.isEmpty() ? "" : " budget=" + budgetBytes.getAsLong());
-        return Services.mount(TAG, NAME, service -> new IdempotencyService(service, retention, budgetBytes))
-                .withConfiguration(ByteString.copyFromUtf8(settings));
+        return Services.mount(TAG, NAME, service -> new IdempotencyService(service, retention, budgetBytes));
     }
 
     private Outcome once(ExecuteOnce command, Invocation call) {
@@ -179,6 +179,7 @@ public final class IdempotencyService {
         Optional<Recorded> earlier = outcomes.find(call.client(), command.id());
         if (earlier.isPresent()) {
             call.require(earlier.get().command().equals(digest), IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST);
+            requireFittingTypes(command, call);
             return earlier.get().outcome();
         }
         call.require(
@@ -212,6 +213,22 @@ public final class IdempotencyService {
                 .addSized(ByteString.copyFromUtf8(named.map(NamedRequest::name).orElse("")))
                 .add(named.map(NamedRequest::body).orElse(command.payload()))
                 .digest();
+    }
+
+    /** A repeat may come from another release of the client, which would misread the first answer. */
+    private static void requireFittingTypes(ExecuteOnce command, Invocation call) {
+        Optional.of(command)
+                .filter(repeat -> repeat.service() == NamedRequest.TAG)
+                .flatMap(repeat -> NamedRequest.decode(repeat.payload()))
+                .filter(named -> !named.requestHashes().isEmpty())
+                .map(named -> new NamedRequest(
+                        TypeCheck.QUESTION + named.name(),
+                        ByteString.EMPTY,
+                        named.requestHashes(),
+                        named.answerHashes()))
+                .map(question -> call.context().forward(NamedRequest.TAG, question.encode()))
+                .ifPresent(reply ->
+                        call.require(!reply.is(CoreStatus.TYPES_DIFFER), CoreStatus.TYPES_DIFFER, reply.text()));
     }
 
     private Reply forward(ExecuteOnce command, Invocation call) {

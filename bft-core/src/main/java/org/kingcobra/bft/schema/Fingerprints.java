@@ -1,42 +1,47 @@
 package org.kingcobra.bft.schema;
 
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import java.util.LinkedHashMap;
+import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.Shape.Case;
-import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;
 import org.kingcobra.bft.schema.Shape.Field;
-import org.kingcobra.bft.schema.Shape.Generated;
-import org.kingcobra.bft.schema.Shape.ListOf;
-import org.kingcobra.bft.schema.Shape.OptionalOf;
-import org.kingcobra.bft.schema.Shape.Scalar;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
 
-/** Digests a type as one version has it. Names count, because only they show that two fields of one type were swapped. */
+/** The hashes of one type's {@link Layout} in each version that changes it. Each is computed once, when it is needed. */
 final class Fingerprints {
-    private final int version;
-    private final StringBuilder text = new StringBuilder();
-    /** Messages that were written, with their numbers, by which a later mention refers to them. */
-    private final Map<Object, Integer> written = new LinkedHashMap<>();
+    /** A client sends this many hashes at most, so it can be seven changes of a type ahead of the group. */
+    private static final int SENT_MAX = 8;
 
-    private Fingerprints(int version) {
-        this.version = version;
-    }
+    /** The text fits into the answer to an unordered read. */
+    private static final int SHOWN_CHARACTERS_MAX = 5_000;
 
-    static Digest of(Shape shape, int version) {
-        Fingerprints fingerprints = new Fingerprints(version);
-        fingerprints.add(shape);
-        return Digest.of(ByteString.copyFromUtf8(fingerprints.text.toString()));
+    private final Shape shape;
+    private final ImmutableSortedSet<Integer> versions;
+    private final Map<Integer, Digest> marked = new ConcurrentSkipListMap<>();
+    private final Map<Integer, Integer> plain = new ConcurrentSkipListMap<>();
+    private final Map<Integer, String> shown = new ConcurrentSkipListMap<>();
+    private final ByteString sent;
+
+    Fingerprints(Shape shape) {
+        this.shape = shape;
+        versions = ImmutableSortedSet.copyOf(Stream.concat(
+                        Stream.of(1),
+                        RecordCodec.parts(shape, RecordCodec.NEWEST).stream().flatMap(Fingerprints::versionsOf))
+                .iterator());
+        ByteBuffer newestFirst = ByteBuffer.allocate(SENT_MAX * Integer.BYTES);
+        versions.descendingSet().stream().limit(SENT_MAX).forEach(version -> newestFirst.putInt(hash(version)));
+        sent = ByteString.copyFrom(newestFirst.flip());
     }
 
     /** The versions that a shape's own fields, constants or cases name. */
-    static Stream<Integer> versionsOf(Shape shape) {
+    private static Stream<Integer> versionsOf(Shape shape) {
         if (shape instanceof Struct struct) {
             return struct.fields().stream().map(Field::since);
         } else if (shape instanceof Union union) {
@@ -45,63 +50,59 @@ final class Fingerprints {
         return shape instanceof Enumeration enumeration ? enumeration.since().stream() : Stream.empty();
     }
 
-    private void add(Shape shape) {
-        text.append('(');
-        if (shape instanceof Scalar scalar) {
-            word(scalar.name());
-        } else if (shape instanceof Converted converted) {
-            word(converted.type().getSimpleName());
-        } else if (shape instanceof Enumeration enumeration) {
-            word(enumeration.name());
-            for (int i = 0;
-                    i < enumeration.constants().size() && enumeration.since().get(i) <= version;
-                    i++) {
-                word(enumeration.constants().get(i).name());
-            }
-        } else if (shape instanceof ListOf list) {
-            member("repeated", list.element());
-        } else if (shape instanceof OptionalOf optional) {
-            member("optional", optional.element());
-        } else if (shape instanceof Generated generated) {
-            add(generated.prototype().getDescriptorForType());
-        } else if (shape instanceof Struct struct && isNew(struct, struct.name())) {
-            struct.fields().stream()
-                    .filter(field -> field.since() <= version)
-                    .forEach(field -> member(field.name(), field.shape()));
-        } else if (shape instanceof Union union && isNew(union, "oneof " + union.name())) {
-            union.cases().stream()
-                    .filter(each -> each.since() <= version)
-                    .forEach(each -> member(each.name(), each.shape()));
-        }
-        text.append(')');
+    private Integer lastChange(int version) {
+        return Objects.requireNonNullElse(versions.floor(version), 1);
     }
 
-    private void add(Descriptor message) {
-        if (!isNew(message, message.getFullName())) {
-            return;
+    /** The digest that replicas compare. It covers the marks, because they decide which older clients fit. */
+    Digest withMarks(int version) {
+        return marked.computeIfAbsent(lastChange(version), changed -> digest(changed, /* hasMarks= */ true));
+    }
+
+    private int hash(Integer change) {
+        return plain.computeIfAbsent(
+                change,
+                version -> digest(version, /* hasMarks= */ false)
+                        .bytes()
+                        .asReadOnlyByteBuffer()
+                        .getInt());
+    }
+
+    private Digest digest(int version, boolean hasMarks) {
+        return Digest.of(ByteString.copyFromUtf8(Layout.of(shape, version, hasMarks)));
+    }
+
+    ByteString sent() {
+        return sent;
+    }
+
+    /** A newer client's type has once been the one in force. An older client's type is one that was in force earlier. */
+    boolean fits(ByteString clients, int version) {
+        if (clients.isEmpty() || (version >= versions.last() && clients.equals(sent))) {
+            return true;
+        } else if (clients.size() % Integer.BYTES != 0 || clients.size() > SENT_MAX * Integer.BYTES) {
+            return false;
         }
-        for (FieldDescriptor field : message.getFields()) {
-            word(field.getNumber() + " " + field.getName() + " " + field.getType() + " " + field.isRepeated() + " "
-                    + field.hasPresence());
-            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                add(field.getMessageType());
+        ByteBuffer hashes = clients.asReadOnlyByteBuffer().slice();
+        int inForce = hash(lastChange(version));
+        while (hashes.hasRemaining()) {
+            if (hashes.getInt() == inForce) {
+                return true;
             }
         }
-        word("end");
+        int newest = hashes.getInt(0);
+        return versions.headSet(version, true).descendingSet().stream().anyMatch(earlier -> hash(earlier) == newest);
     }
 
-    private boolean isNew(Object message, String name) {
-        Integer earlier = written.putIfAbsent(message, written.size());
-        word(earlier == null ? name : "#" + earlier);
-        return earlier == null;
-    }
-
-    private void member(String name, Shape shape) {
-        word(name);
-        add(shape);
-    }
-
-    private void word(String word) {
-        text.append(word).append(' ');
+    /** The layout, up to the last whole member within the limit. */
+    String shown(int version) {
+        return shown.computeIfAbsent(lastChange(version), changed -> {
+            String text = Layout.of(shape, changed, /* hasMarks= */ false);
+            int end = text.length() <= SHOWN_CHARACTERS_MAX
+                    ? text.length()
+                    : Math.max(
+                            text.lastIndexOf('\n', SHOWN_CHARACTERS_MAX), text.lastIndexOf(", ", SHOWN_CHARACTERS_MAX));
+            return text.substring(0, Math.max(0, end));
+        });
     }
 }

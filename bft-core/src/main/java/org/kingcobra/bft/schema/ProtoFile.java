@@ -49,6 +49,7 @@ public final class ProtoFile {
             message NamedRequest {
               string name = 1; // as the list above has it, in quotes
               bytes body = 2; // the encoded request
+              reserved 3, 4; // Java clients send hashes of their types. Without them, the group does not compare types.
             }
             """;
 

@@ -10,10 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
@@ -57,6 +56,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private final int since;
     private final int newestVersion;
     private final boolean isMutable;
+    private final Supplier<Fingerprints> fingerprints = Lazy.of(() -> new Fingerprints(shape()));
 
     private RecordCodec(Type type) {
         Shapes shapes = new Shapes();
@@ -109,15 +109,35 @@ public final class RecordCodec<T> implements Codec<T> {
         return newestVersion;
     }
 
-    /** The versions in which this type's encoding changes, ascending from 1. */
-    public SortedSet<Integer> versions() {
-        return Stream.concat(Stream.of(1), parts().stream().flatMap(Fingerprints::versionsOf))
-                .collect(Collectors.toCollection(TreeSet::new));
+    /**
+     * A digest of the type as a version has it: the names, order, types and {@link Since} marks of all fields, constants
+     * and cases within it.
+     */
+    public Digest fingerprint(int version) {
+        return fingerprints.get().withMarks(version);
     }
 
-    /** A digest of the type as a version has it: the names, order and types of all fields, constants and cases within it. */
-    public Digest fingerprint(int version) {
-        return Fingerprints.of(shape, version);
+    /** The bytes by which a client tells a group its form of this type: 4 for each of the newest 8 versions that change it. */
+    public ByteString hashes() {
+        return fingerprints.get().sent();
+    }
+
+    /**
+     * Whether a client with these {@link #hashes} means the same by each encoding as a version of this type does. That
+     * holds if one of the two forms is an earlier version of the other. Empty hashes always fit.
+     */
+    public boolean fits(ByteString hashes, int version) {
+        return fingerprints.get().fits(hashes, version);
+    }
+
+    /** The type as a version has it, in at most 5,000 characters, with lines such as {@code Currency: EUR, JPY, USD}. */
+    public String layout(int version) {
+        return fingerprints.get().shown(version);
+    }
+
+    /** Names the first differences between this type and a group's {@link #layout} of it, for people. */
+    public String differenceFrom(String layout) {
+        return Layout.difference(layout(NEWEST), layout);
     }
 
     /** This type's shape and all shapes within it, each once. */
@@ -244,6 +264,7 @@ public final class RecordCodec<T> implements Codec<T> {
                 return value;
             }
         } catch (IllegalArgumentException e) {
+            Invariants.stopUnlessCommon(e);
             throw new MalformedStateException("expected a " + name + ": " + e.getMessage(), e);
         }
         throw new MalformedStateException("expected the canonical encoding of a " + name);

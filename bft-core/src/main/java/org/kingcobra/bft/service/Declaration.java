@@ -3,7 +3,6 @@ package org.kingcobra.bft.service;
 import com.google.protobuf.ByteString;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 
@@ -29,13 +28,6 @@ public record Declaration(Kind kind, String name, int since, RecordCodec<?> type
     /** Names the declaration in messages. Commands and queries share one namespace. */
     String label() {
         return kind == Kind.COMMAND || kind == Kind.QUERY ? name : kind.name().toLowerCase(Locale.ROOT) + " " + name;
-    }
-
-    /** Its first version, and the later ones in which one of its types changes. */
-    Stream<Integer> versions() {
-        return Stream.concat(Stream.of(type), result.stream())
-                .flatMap(codec -> codec.versions().stream())
-                .map(version -> Math.max(version, since));
     }
 
     long fingerprint(int version) {

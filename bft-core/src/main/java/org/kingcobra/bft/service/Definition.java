@@ -108,6 +108,7 @@ public final class Definition {
         LeasedMap<K, V> leased =
                 new LeasedMap<>(entries, new Leases<>(space(), name, entries.keyCodec(), terms), onRemoval);
         service.add(leased);
+        setting("terms of " + name, terms);
         return leased;
     }
 
@@ -215,7 +216,22 @@ public final class Definition {
     public void capacity(long bytes) {
         checkArgument(bytes > 0, "expected a capacity of at least 1 byte, got %s", bytes);
         service.checkDefining();
-        service.state().quota().setCapacity(since, bytes);
+        service.state().quota().setCapacity(since, setting("capacity", bytes));
+    }
+
+    /**
+     * Declares a value that the constructor gets from outside, such as a limit or an administrator's key, and returns it.
+     * The group records its hash. A replica with another value does not start, and names the setting, or the field of a
+     * record. Declare a changed value after {@link #since}, and use it only under that version.
+     *
+     * <p>The capacity, the retention, the terms of leases and the first contents of cells and maps are compared anyway.
+     *
+     * @throws IllegalArgumentException if this version has another value under the name already
+     */
+    public <V> V setting(String name, V value) {
+        service.checkDefining();
+        service.state().settings().set(name, since, value);
+        return value;
     }
 
     /**

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.internal.typed.Dispatcher.Fingerprint;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.typed.ReadEvents.Event;
 import org.kingcobra.bft.internal.typed.ReadEvents.Outcome;
@@ -75,17 +74,6 @@ final class EventLog {
                 retentionByVersion.putIfAbsent(since, new Retention(count, bytes)) == null,
                 "version %s has two retentions: declare the later one after service.since(...)",
                 since);
-    }
-
-    /** The group records the retention with the types, so a replica with other limits does not start. */
-    List<Fingerprint> fingerprints() {
-        return retentionByVersion.entrySet().stream()
-                .map(each -> new Fingerprint(
-                        "retainEvents(" + each.getValue().events() + ", "
-                                + each.getValue().bytes() + ")",
-                        each.getKey(),
-                        each.getKey()))
-                .toList();
     }
 
     /** Retains an event, if the version in force has a retention. */

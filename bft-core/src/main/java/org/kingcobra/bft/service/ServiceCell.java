@@ -1,5 +1,6 @@
 package org.kingcobra.bft.service;
 
+import com.google.protobuf.ByteString;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -18,6 +19,7 @@ public final class ServiceCell<V> {
         this.since = since;
         this.codec = codec;
         this.cell = state.space().cell(name, codec, codec.copy(initial, since));
+        state.settings().fill(name, since, codec.encode(initial, since));
     }
 
     public V get() {
@@ -32,7 +34,10 @@ public final class ServiceCell<V> {
     public void set(V value) {
         if (state.admitsWrite(name, since)) {
             int version = state.versionFor(since);
-            var unusedButCharged = state.encode(codec, value, version);
+            ByteString encoded = state.encode(codec, value, version);
+            if (state.isDefining()) {
+                state.settings().fill(name, since, encoded);
+            }
             cell.set(codec.copy(value, version));
         }
     }

@@ -14,6 +14,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.typed.KeyCodec;
 import org.kingcobra.bft.internal.typed.SortKey;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -111,6 +112,13 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         int valueBytes = state.encode(values, value, version).size();
         V kept = values.copy(value, version);
         long account = charge(old, StorageQuota.chargedBytes(keyBytes + valueBytes), version);
+        if (state.isDefining()) {
+            Digest entry = Digest.hasher()
+                    .addSized(keys.encode(key.key(), version))
+                    .add(values.encode(value, version))
+                    .digest();
+            state.settings().fill(name, since, entry.bytes());
+        }
         writes++;
         entries.put(key, new Stored<>(kept, account, keyBytes, valueBytes));
     }

@@ -17,6 +17,7 @@ final class ServiceState {
 
     private final StateSpace space;
     private final StorageQuota quota;
+    private final ServiceSettings settings = new ServiceSettings();
     private final List<Supplier<Stream<StateEntry>>> collections = new ArrayList<>();
     private boolean isDefining = true;
     private boolean isReadOnly;
@@ -32,6 +33,10 @@ final class ServiceState {
 
     StorageQuota quota() {
         return quota;
+    }
+
+    ServiceSettings settings() {
+        return settings;
     }
 
     /** Adds one of the author's maps or cells to {@link #entries}. */

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -28,6 +27,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.internal.typed.ReadEvents;
@@ -141,6 +141,7 @@ final class TypedService implements Dispatcher {
         EventLog log = eventLog == null ? new EventLog(state) : eventLog;
         eventLog = log;
         log.setRetention(since, events, bytes);
+        state.settings().set("retainEvents", since, List.of(events, bytes));
         Declaration query = new Declaration(
                 Kind.QUERY,
                 ReadEvents.nameFor(state.space().name()),
@@ -159,7 +160,42 @@ final class TypedService implements Dispatcher {
                         .anyMatch(event -> event.since() <= state.version() && names.contains(event.name())),
                 CoreStatus.MALFORMED_COMMAND,
                 state.space().name() + " declares none of these events: declare them with service.event(...)");
+        for (int i = 0; i < read.hashes().size(); i++) {
+            refusalOfEvent(names.get(i), read.hashes().get(i)).ifPresent(this::refuseTypes);
+        }
         return read;
+    }
+
+    @Override
+    public Optional<String> refusalOfTypes(String name, NamedRequest hashes) {
+        Handler handler = inForce(requests, name);
+        return handler == null
+                ? refusalOfEvent(name, hashes.requestHashes())
+                : refusalOf(handler.declaration(), hashes);
+    }
+
+    private Optional<String> refusalOf(Declaration request, NamedRequest hashes) {
+        return refusalOf(request.name(), request.type(), hashes.requestHashes())
+                .or(() -> refusalOf(TypeCheck.ANSWER, request.result().orElseThrow(), hashes.answerHashes()));
+    }
+
+    private Optional<String> refusalOfEvent(String name, ByteString hashes) {
+        return offeredEvents.stream()
+                .filter(event ->
+                        event.since() <= state.version() && event.name().equals(name))
+                .findFirst()
+                .flatMap(event -> refusalOf(name, event.type(), hashes));
+    }
+
+    private Optional<String> refusalOf(String subject, RecordCodec<?> own, ByteString hashes) {
+        return own.fits(hashes, state.version())
+                ? Optional.empty()
+                : Optional.of(TypeCheck.refusal(subject, own.layout(state.version())));
+    }
+
+    private void refuseTypes(String explanation) {
+        work().spend(explanation.length() / ServiceState.BYTES_PER_STEP);
+        throw new RefusedException(CoreStatus.TYPES_DIFFER, explanation);
     }
 
     void retain(Ordered cause, String topic, ByteString event) {
@@ -213,20 +249,16 @@ final class TypedService implements Dispatcher {
     }
 
     @Override
-    public List<Fingerprint> schema() {
-        SortedSet<Fingerprint> schema =
-                new TreeSet<>(Comparator.comparing(Fingerprint::name).thenComparingInt(Fingerprint::since));
+    public SortedMap<String, Long> fingerprints(int version) {
+        SortedMap<String, Long> hashes = state.settings().fingerprints(version);
         declarations.stream()
-                .sorted(Comparator.comparingInt(Declaration::since).reversed()) // A later handler's types go first.
-                .forEach(each -> each.versions()
-                        .forEach(version ->
-                                schema.add(new Fingerprint(each.label(), version, each.fingerprint(version)))));
-        temporaryRefusals.forEach(
-                each -> schema.add(new Fingerprint("temporary " + each.reason().name(), each.since(), 0)));
-        if (eventLog != null) {
-            schema.addAll(eventLog.fingerprints());
-        }
-        return List.copyOf(schema);
+                .filter(each -> each.since() <= version)
+                .sorted(Comparator.comparingInt(Declaration::since)) // A later handler's types count.
+                .forEach(each -> hashes.put(each.label(), each.fingerprint(version)));
+        temporaryRefusals.stream()
+                .filter(each -> each.since() <= version)
+                .forEach(each -> hashes.put("temporary " + each.reason().name(), 1L));
+        return hashes;
     }
 
     @Override
@@ -283,6 +315,7 @@ final class TypedService implements Dispatcher {
     /** The charge and the refusal follow from the bytes and the version alone, so all releases agree on them. */
     @SuppressWarnings("unchecked") // The handler returns the declared type.
     private Reply answer(Handler handler, NamedRequest request, Invocation call) {
+        refusalOf(handler.declaration(), request).ifPresent(this::refuseTypes);
         Object decoded;
         try {
             decoded = decode(handler, request);

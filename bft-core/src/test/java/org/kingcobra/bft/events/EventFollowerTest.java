@@ -304,7 +304,7 @@ class EventFollowerTest {
         group.switchTo(PLAIN.tag(), 1);
         String message = assertThrows(RuntimeException.class, () -> group.restoredCopy(Diary.retaining(4)))
                 .toString();
-        assertTrue(message.contains("adds retainEvents(4, 67108864) (declare it after service.since(2))"), message);
+        assertTrue(message.contains("differs in the setting retainEvents"), message);
     }
 
     @Test

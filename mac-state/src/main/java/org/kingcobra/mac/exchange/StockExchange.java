@@ -4,7 +4,6 @@ import com.google.common.collect.Streams;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
@@ -50,7 +49,8 @@ public final class StockExchange {
     private final ClearingHouse clearing;
 
     private StockExchange(Definition service, ClientId authority, Leases.Terms terms) {
-        this.authority = authority;
+        this.authority = service.setting("authority", authority);
+        service.setting("terms", terms);
         stocks = service.map("stocks", String.class, Stock.class);
         OrderBook book = new OrderBook(service.space());
         clearing = new ClearingHouse(service, book, terms);
@@ -99,15 +99,7 @@ public final class StockExchange {
      * ledger's escrow.
      */
     public static Mount mount(ClientId authority, Leases.Terms terms) {
-        Digest configuration = Digest.hasher()
-                .add(authority.key())
-                .add(terms.places())
-                .add(terms.placesPerOwner())
-                .add(terms.idleMicros())
-                .add(terms.graceMicros())
-                .digest();
-        return Services.mount(TAG, NAME, service -> new StockExchange(service, authority, terms))
-                .withConfiguration(configuration.bytes());
+        return Services.mount(TAG, NAME, service -> new StockExchange(service, authority, terms));
     }
 
     private Stock stock(String symbol) {

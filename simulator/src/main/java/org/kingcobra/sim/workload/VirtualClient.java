@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -19,6 +21,7 @@ import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * A {@link Client} in virtual time, for client classes that are simulated as they are shipped. A submitted operation
@@ -78,6 +81,16 @@ final class VirtualClient implements Client {
     @Override
     public CompletableFuture<Reply> retry(OperationId operation) {
         throw new IllegalArgumentException("expected an operation whose outcome is indeterminate, got " + operation);
+    }
+
+    /** A simulated program cannot wait for the group's check of the type. */
+    @Override
+    public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
+        RecordCodec<E> codec = RecordCodec.of(type);
+        return subscribe(
+                NamedRequest.topic(type, subject),
+                event -> listener.accept(
+                        Answer.of(Reply.done(event.payload()), codec).orThrow()));
     }
 
     @Override

@@ -5,11 +5,13 @@ import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.internal.wire.StateSummary;
@@ -275,9 +278,7 @@ public final class BatchExecutor {
 
     /** As {@link #announcement()}, as if the code had no later version of each service than the function names for its tag. */
     public ByteString announcementUpTo(IntUnaryOperator versionByTag) {
-        return CoreCommands.announce(ranges().stream()
-                .map(own -> own.upTo(versionByTag.applyAsInt(own.tag())))
-                .toList());
+        return CoreCommands.announce(env.services.rangesUpTo(versionByTag));
     }
 
     /** Whether the group has not recorded these mounts as this replica's, and needs to. */
@@ -286,10 +287,25 @@ public final class BatchExecutor {
                 && !env.state.versions.hasAnnounced(replica, env.services.ranges());
     }
 
+    /** While no quorum agrees on the group's first services: how this replica's differ from each voter's announcement. */
+    public List<String> differencesFromFounders() {
+        List<String> differences = new ArrayList<>();
+        for (int voter : hasServices() ? List.<Integer>of() : configuration().voters()) {
+            for (ServiceRange other : env.state.versions.announcementOf(configuration(), voter)) {
+                env.services
+                        .lack(other.at(other.newest(), ImmutableSortedSet.of()))
+                        .ifPresent(lack -> differences.add(SafeText.line("replica " + voter + " runs version "
+                                + other.newest() + " of the service " + other.name() + ", but " + lack)));
+            }
+        }
+        return differences;
+    }
+
     /** The versions of all mounts, by ascending tag. */
     public List<ServiceStatus> services() {
         return env.services.ranges().stream()
-                .map(own -> env.state.versions.status(own, env.services.inForce(), sequence))
+                .map(own -> env.state.versions.status(
+                        own, env.services.oldestVersion(own.tag()), env.services.inForce(), sequence))
                 .toList();
     }
 

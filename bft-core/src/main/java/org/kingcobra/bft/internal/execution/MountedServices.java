@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Sets;
@@ -15,7 +16,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context.StakeRegistry;
 import org.kingcobra.bft.CoreStatus;
@@ -26,6 +29,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ServiceVersions.InForce;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
+import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -39,7 +43,47 @@ import org.kingcobra.bft.state.StateSpace;
  * A mount that is not in force takes no part in any command, and has no part in the state.
  */
 final class MountedServices {
-    private record Mounted(ServiceRange range, StateSpace space, Service service) {}
+    private record Mounted(Mount mount, List<String> collections, StateSpace space, Service service) {
+        boolean runs(int version) {
+            return version >= mount.oldestVersion() && version <= mount.newestVersion();
+        }
+
+        ServiceRange range(int oldest, int newest) {
+            return ServiceRange.of(
+                    mount.withVersions(oldest, newest), collections, ServiceSchema.of(service, oldest, newest));
+        }
+
+        /** At most this many versions, up to one that it runs. */
+        ServiceRange upTo(int version, int count) {
+            int newest = Math.min(version, mount.newestVersion());
+            return range(Math.max(mount.oldestVersion(), newest - count + 1), newest);
+        }
+
+        /** Empty if this code can run the one version of that range. */
+        Optional<String> lack(ServiceRange wanted) {
+            int version = wanted.newest();
+            if (!mount.name().equals(wanted.name())) {
+                return Optional.of(notMounted(wanted));
+            } else if (!runs(version)) {
+                return Optional.of("this replica runs "
+                        + (mount.oldestVersion() == mount.newestVersion()
+                                ? "only version "
+                                : "versions " + mount.oldestVersion() + " to ")
+                        + mount.newestVersion());
+            }
+            ServiceRange own = range(version, version);
+            if (!own.schema().matches(wanted.schema(), version)) {
+                return Optional.of("this replica's code for that version "
+                        + wanted.schema().differenceOf(service, version));
+            } else if (!own.isSameService(wanted)) {
+                return Optional.of("this replica mounts it with another configuration (Mount.withConfiguration)");
+            }
+            return own.covers(wanted)
+                    ? Optional.empty()
+                    : Optional.of("this replica does not declare its collections "
+                            + Sets.difference(wanted.collections(), own.collections()));
+        }
+    }
 
     /**
      * The destination of an operation.
@@ -57,6 +101,9 @@ final class MountedServices {
 
     /** A refusal repeats only a name that cannot be read as a sentence, because a receipt shows it as the group's words. */
     private static final Pattern SHOWN_NAME = Pattern.compile("[\\w.]{1,100}");
+
+    /** A group switches to the newest version of some voter, so an announcement needs no long history. */
+    private static final int ANNOUNCED_VERSIONS_MAX = 32;
 
     private final ImmutableSortedMap<Integer, Mounted> all;
     private final List<ServiceRange> ranges;
@@ -76,17 +123,30 @@ final class MountedServices {
             checkArgument(names.add(mount.name()), "two services are named %s", mount.name());
             StateSpace space = new StateSpace(mount.name(), journal);
             Service service = mount.factory().apply(space);
-            byTag.put(
-                    mount.tag(),
-                    new Mounted(ServiceRange.of(mount, space.seal(), ServiceSchema.of(service)), space, service));
+            byTag.put(mount.tag(), new Mounted(mount, space.seal(), space, service));
         }
         all = ImmutableSortedMap.copyOfSorted(byTag);
         checkUniqueRequestNames(all.values());
-        ranges = all.values().stream().map(Mounted::range).toList();
-        checkArgument(
-                ServiceRange.encodeAll(ranges).getSerializedSize() <= ServiceVersions.ANNOUNCEMENT_BYTES_MAX,
-                "expected services whose names, collection names and request names take at most %s bytes in all",
-                ServiceVersions.ANNOUNCEMENT_BYTES_MAX);
+        ranges = rangesUpTo(tag -> Integer.MAX_VALUE);
+    }
+
+    /**
+     * The newest versions of each service that fit into an announcement, as if the code had no later one than the
+     * function names for its tag.
+     */
+    List<ServiceRange> rangesUpTo(IntUnaryOperator versionByTag) {
+        for (int count = ANNOUNCED_VERSIONS_MAX; count > 0; count /= 2) {
+            List<ServiceRange> newest = new ArrayList<>();
+            for (Mounted each : all.values()) {
+                newest.add(each.upTo(versionByTag.applyAsInt(each.mount.tag()), count));
+            }
+            if (ServiceRange.encodeAll(newest).getSerializedSize() <= ServiceVersions.ANNOUNCEMENT_BYTES_MAX) {
+                return List.copyOf(newest);
+            }
+        }
+        throw new IllegalArgumentException(
+                "expected services whose names, collection names and request names take at most "
+                        + ServiceVersions.ANNOUNCEMENT_BYTES_MAX + " bytes in all");
     }
 
     private static void checkUniqueRequestNames(Collection<Mounted> services) {
@@ -124,9 +184,23 @@ final class MountedServices {
                 return new Route(i, request, Optional.empty());
             }
         }
+        Optional<String> otherTypes = name.startsWith(TypeCheck.QUESTION)
+                ? refusalOfTypes(name.substring(TypeCheck.QUESTION.length()), request.get())
+                : Optional.empty();
+        if (otherTypes.isPresent()) {
+            return Route.nowhere(Reply.refused(CoreStatus.TYPES_DIFFER, otherTypes.get()));
+        }
         return Route.nowhere(Reply.refused(
                 CoreStatus.UNKNOWN_REQUEST,
                 "no service in force handles " + (SHOWN_NAME.matcher(name).matches() ? name : "this name")));
+    }
+
+    private Optional<String> refusalOfTypes(String name, NamedRequest question) {
+        return mounted.stream()
+                .flatMap(each -> each.service instanceof Dispatcher typed
+                        ? typed.refusalOfTypes(name, question).stream()
+                        : Stream.empty())
+                .findFirst();
     }
 
     /** Answers a {@link Describe}. It is empty for any other payload. */
@@ -180,9 +254,14 @@ final class MountedServices {
         return service instanceof Dispatcher dispatcher ? dispatcher.implementation() : service;
     }
 
-    /** The services and versions that this replica's code can run, by ascending tag. */
+    /** The services and versions that this replica announces, by ascending tag. */
     List<ServiceRange> ranges() {
         return ranges;
+    }
+
+    /** The oldest version that this replica's code can run. It may be too old to be announced. */
+    int oldestVersion(int tag) {
+        return requireNonNull(all.get(tag)).mount.oldestVersion();
     }
 
     /** The table that was last {@link #follow followed}. */
@@ -207,15 +286,16 @@ final class MountedServices {
     void follow(Table table) {
         List<Mounted> running = new ArrayList<>();
         for (InForce wanted : table.byTag().values()) {
-            Mounted own = all.get(wanted.service().tag());
-            if (own == null || !own.range.covers(wanted.service())) {
+            Optional<String> lack = lack(wanted.service());
+            if (lack.isPresent()) {
                 throw new UnfitServicesException(
                         "the group runs version " + wanted.version() + " of the service "
                                 + wanted.service().name()
-                                + " from batch " + wanted.since() + ", but " + lack(own, wanted.service())
+                                + " from batch " + wanted.since() + ", but " + lack.get()
                                 + ". Its files are kept: start it with a release that runs this version",
                         /* lacksVersion= */ true);
             }
+            Mounted own = requireNonNull(all.get(wanted.service().tag()));
             own.space.enter(wanted.version(), wanted.service().collections());
             running.add(own);
         }
@@ -225,24 +305,14 @@ final class MountedServices {
         description = null;
     }
 
-    private static String lack(@Nullable Mounted own, ServiceRange wanted) {
-        if (own == null || !own.range.name().equals(wanted.name())) {
-            return "this replica does not mount it under tag " + wanted.tag() + " (is --service missing?)";
-        } else if (!own.range.isSameService(wanted)) {
-            return "this replica mounts it with another configuration";
-        } else if (wanted.newest() < own.range.oldest() || wanted.newest() > own.range.newest()) {
-            return "this replica runs "
-                    + (own.range.oldest() == own.range.newest()
-                            ? "only version "
-                            : "versions " + own.range.oldest() + " to ")
-                    + own.range.newest();
-        }
-        if (!own.range.schema().matches(wanted.schema(), wanted.newest())) {
-            return "this replica's code for that version "
-                    + own.range.schema().differenceFrom(wanted.schema(), wanted.newest());
-        }
-        return "this replica does not declare its collections "
-                + Sets.difference(wanted.collections(), own.range.collections());
+    /** Why this replica cannot run one version of a service; empty if it can. */
+    Optional<String> lack(ServiceRange wanted) {
+        Mounted own = all.get(wanted.tag());
+        return own == null ? Optional.of(notMounted(wanted)) : own.lack(wanted);
+    }
+
+    private static String notMounted(ServiceRange wanted) {
+        return "this replica does not mount it under tag " + wanted.tag() + " (is --service missing?)";
     }
 
     /** The first mounted service of a class, whether or not it is in force. */
@@ -265,7 +335,7 @@ final class MountedServices {
     }
 
     int tag(int position) {
-        return mounted.get(position).range.tag();
+        return mounted.get(position).mount.tag();
     }
 
     String name(int position) {
@@ -280,7 +350,7 @@ final class MountedServices {
     /** The position of the service with this tag; empty if it is not in force. */
     OptionalInt position(int tag) {
         for (int i = 0; i < mounted.size(); i++) {
-            if (mounted.get(i).range.tag() == tag) {
+            if (mounted.get(i).mount.tag() == tag) {
                 return OptionalInt.of(i);
             }
         }

@@ -56,11 +56,6 @@ record ServiceRange(
                 && schema.matches(other.schema, other.newest);
     }
 
-    /** The same range without the versions after this one. */
-    ServiceRange upTo(int version) {
-        return new ServiceRange(tag, name, configuration, oldest, Math.min(version, newest), collections, schema);
-    }
-
     /** One version of the same service, with these collections. */
     ServiceRange at(int version, ImmutableSortedSet<String> required) {
         return new ServiceRange(tag, name, configuration, version, version, required, schema.at(version));

@@ -2,7 +2,9 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import java.util.Collections;
+import com.google.common.collect.Lists;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -177,22 +179,51 @@ final class ServiceVersions {
         }
     }
 
-    /** On Q voters that announce the same services with the same oldest versions: those are in force. */
+    /** On Q voters that announce the same services: each is in force in the newest version that those Q can run. */
     private void recordFirstServices(Configuration configuration, long sequence) {
+        int quorum = configuration.size().quorum();
         List<List<ServiceRange>> lists = configuration.voters().stream()
                 .flatMap(replicaId -> configuration.key(replicaId).flatMap(announcements::get).stream())
-                .map(services -> services.stream()
-                        .map(service -> service.at(service.oldest(), ImmutableSortedSet.of()))
-                        .toList())
                 .toList();
         lists.stream()
-                .filter(first -> Collections.frequency(lists, first)
-                        >= configuration.size().quorum())
+                .map(list -> lists.stream()
+                        .filter(other -> tags(other).equals(tags(list)))
+                        .toList())
+                .filter(founders -> founders.size() >= quorum)
                 .findFirst()
+                .flatMap(founders -> newestOfQuorum(founders, quorum))
                 .ifPresent(first -> {
                     table.set(new Table(true, ImmutableSortedMap.of()));
                     first.forEach(service -> enter(service, configuration, sequence));
                 });
+    }
+
+    private static List<Integer> tags(List<ServiceRange> services) {
+        return Lists.transform(services, ServiceRange::tag);
+    }
+
+    /** Each service narrows the founders to those that run its version, so one quorum can run all services. */
+    private static Optional<List<ServiceRange>> newestOfQuorum(List<List<ServiceRange>> announcers, int quorum) {
+        List<List<ServiceRange>> founders = new ArrayList<>(announcers);
+        List<ServiceRange> first = new ArrayList<>();
+        for (int i = 0; i < announcers.get(0).size(); i++) {
+            int index = i;
+            List<ServiceRange> offers =
+                    founders.stream().map(list -> list.get(index)).toList();
+            Optional<ServiceRange> newest = offers.stream()
+                    .map(offer -> offer.at(offer.newest(), ImmutableSortedSet.of()))
+                    .filter(wanted -> offers.stream()
+                                    .filter(offer -> offer.covers(wanted))
+                                    .count()
+                            >= quorum)
+                    .max(Comparator.comparingInt(ServiceRange::newest));
+            if (newest.isEmpty()) {
+                return Optional.empty();
+            }
+            first.add(newest.get());
+            founders.removeIf(list -> !list.get(index).covers(newest.get()));
+        }
+        return Optional.of(first);
     }
 
     private void switchIfAllRun(ServiceRange service, List<Configuration> deciding, long sequence) {
@@ -239,7 +270,7 @@ final class ServiceVersions {
         return List.of(configurations.at(sequence + 1), configurations.chain().newest());
     }
 
-    private List<ServiceRange> announcementOf(Configuration configuration, int replicaId) {
+    List<ServiceRange> announcementOf(Configuration configuration, int replicaId) {
         return configuration.key(replicaId).flatMap(announcements::get).orElse(List.of());
     }
 
@@ -255,7 +286,7 @@ final class ServiceVersions {
     }
 
     /** The status of one of this replica's services after a sequence, under the table that is in force here. */
-    ServiceStatus status(ServiceRange own, Table inForce, long sequence) {
+    ServiceStatus status(ServiceRange own, int oldest, Table inForce, long sequence) {
         int version = inForce.version(own.tag());
         ServiceRange wanted = wanted(own, own.newest());
         Function<Configuration, Stream<Integer>> lacking = each -> each.voters().stream()
@@ -264,7 +295,7 @@ final class ServiceVersions {
         return new ServiceStatus(
                 own.tag(),
                 own.name(),
-                own.oldest(),
+                oldest,
                 own.newest(),
                 version,
                 inForce.find(own.tag()).map(InForce::since).orElse(0L),

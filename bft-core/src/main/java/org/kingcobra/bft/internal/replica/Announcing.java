@@ -1,15 +1,21 @@
 package org.kingcobra.bft.internal.replica;
 
+import java.util.Set;
+import java.util.TreeSet;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.model.ClientId;
 
 /** A replica's part in upgrades: it announces its mounts until the group has recorded them (rule 19). */
 final class Announcing {
+    private static final int WARNINGS_MAX = 32;
+
     private final ReplicaIo io;
     private final OrderingReplica order;
     private final ClientId key;
     private final long periodMicros;
+    private final Set<String> warned = new TreeSet<>();
+    private long comparedSequence;
     private boolean isRecorded;
     private long againMicros = Long.MAX_VALUE;
 
@@ -30,8 +36,16 @@ final class Announcing {
         return isRecorded;
     }
 
-    /** If this replica votes and its state holds another announcement, or none: submit one in each status period. */
+    /** If this replica votes and its state holds another announcement, or none: submit one in each status period.
+     * While the founders disagree, it reports each difference once. */
     void announce(BatchExecutor executor, long nowMicros) {
+        if (isRecorded && !executor.hasServices() && executor.sequence() != comparedSequence) {
+            comparedSequence = executor.sequence();
+            executor.differencesFromFounders().stream()
+                    .limit(WARNINGS_MAX - warned.size())
+                    .filter(warned::add)
+                    .forEach(difference -> io.warn("waits for a quorum with equal services: " + difference));
+        }
         if (isRecorded || !order.takesPart() || order.isDiverged()) {
             againMicros = Long.MAX_VALUE;
         } else if (againMicros == Long.MAX_VALUE || nowMicros >= againMicros) {

@@ -1,7 +1,8 @@
 package org.kingcobra.bft.internal.typed;
 
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -16,14 +17,15 @@ import org.kingcobra.bft.schema.ApiSchema;
  */
 public interface Dispatcher extends Service {
     /**
-     * A hash of the types of one request, event, timer or collection, from a version on.
-     *
-     * @param name such as {@code Reserve} or {@code map stock}
+     * A hash of each declaration's types and of each setting, as a version has them. The names are for people, such as
+     * {@code Reserve}, {@code map stock} or {@code setting capacity}.
      */
-    record Fingerprint(String name, int since, long hash) {}
+    SortedMap<String, Long> fingerprints(int version);
 
-    /** One fingerprint for each declaration and each version that changes it, ascending by name and then by version. */
-    List<Fingerprint> schema();
+    /** Whether a name among the {@link #fingerprints} stands for a value, and not for types. */
+    static boolean isSetting(String name) {
+        return name.startsWith("setting ") || name.startsWith("first contents of ");
+    }
 
     /** The object that the service's author wrote. */
     Object implementation();
@@ -36,6 +38,9 @@ public interface Dispatcher extends Service {
 
     /** Whether the version in force has declared that this refusal only means "not yet". */
     boolean isTemporary(Reply refusal);
+
+    /** The explanation of the refusal, if the version in force has this request or event with types that the hashes do not fit. */
+    Optional<String> refusalOfTypes(String name, NamedRequest hashes);
 
     /** Adds the commands, queries and events of the version in force. */
     void describe(ApiSchema.Builder schema);

@@ -10,8 +10,9 @@ import java.util.List;
  * its client could not have subscribed to. The answer to an ordered read is replicated state, so these records never change.
  *
  * @param after counts only with {@link Start#POSITION}
+ * @param hashes of the client's type of each topic, as {@code RecordCodec.hashes()} has them; may be shorter than the topics
  */
-public record ReadEvents(Start start, Position after, List<String> topics) {
+public record ReadEvents(Start start, Position after, List<String> topics, List<ByteString> hashes) {
     /** The most topics in one query. */
     public static final int TOPICS_MAX = 256;
 
@@ -51,7 +52,14 @@ public record ReadEvents(Start start, Position after, List<String> topics) {
                 "expected 1 to %s types of events, got %s",
                 TOPICS_MAX,
                 topics.size());
+        checkArgument(hashes.size() <= topics.size(), "expected no more hashes than topics");
         topics = List.copyOf(topics);
+        hashes = List.copyOf(hashes);
+    }
+
+    /** A query whose types the service does not check. */
+    public ReadEvents(Start start, Position after, List<String> topics) {
+        this(start, after, topics, List.of());
     }
 
     /** The name under which the query travels to a service. No class has such a name. */

@@ -16,6 +16,7 @@ import static org.kingcobra.bft.internal.execution.Shop.OLD;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -34,6 +35,7 @@ import org.kingcobra.bft.internal.wire.ServiceProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -106,14 +108,14 @@ class ServiceVersionsTest {
     }
 
     @Test
-    void theFirstServicesAreThoseOnWhichAQuorumAgreesInTheirOldestVersion() {
+    void theFirstServicesAreThoseOnWhichAQuorumAgreesInItsNewestVersion() {
         announce(3, BILLING).orThrow();
         announce(List.of(0, 1), NEW);
         expect(CoreStatus.UNKNOWN_SERVICE, send(Shop.TAG, "add"));
         announce(2, NEW).orThrow();
         assertEquals("1", send(Shop.TAG, "add").text());
         assertEquals(
-                List.of(1, 0),
+                List.of(2, 0),
                 group.executor.services().stream()
                         .map(ServiceStatus::versionInForce)
                         .toList());
@@ -121,9 +123,34 @@ class ServiceVersionsTest {
 
     @Test
     void aGroupThatBeginsWithMixedReleasesKeepsTheOldOne() throws MalformedStateException {
+        announce(3, OLD).orThrow();
         announce(List.of(0, 1, 2), NEW);
         send(Shop.TAG, "add").orThrow();
         assertEquals(1, restored(OLD).services().get(0).versionInForce());
+    }
+
+    @Test
+    void foundersWithDifferentOldestVersionsRunTheNewestThatTheyShare() {
+        announce(0, NEW.withVersions(2, 2)).orThrow();
+        announce(1, NEW.withVersions(1, 9)).orThrow();
+        announce(3, OLD).orThrow();
+        assertFalse(group.executor.hasServices());
+        announce(2, NEW).orThrow();
+        assertEquals(2, shop().versionInForce());
+    }
+
+    @Test
+    void foundersThatDisagreeNameTheSetting() {
+        IntFunction<Mount> fee = cents -> Services.mount("till", service -> service.setting("fee", cents));
+        group.executor = newExecutor(fee.apply(1));
+        announce(List.of(0, 1), fee.apply(1));
+        announce(List.of(2, 3), fee.apply(2));
+        assertFalse(group.executor.hasServices());
+        List<String> differences = group.executor.differencesFromFounders();
+        assertEquals(2, differences.size());
+        assertTrue(
+                differences.get(0).matches("replica 2 runs .* till, .* differs in the setting fee .*"),
+                differences.get(0));
     }
 
     @Test

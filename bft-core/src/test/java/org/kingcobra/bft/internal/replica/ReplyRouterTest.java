@@ -81,7 +81,13 @@ class ReplyRouterTest {
         List<Execution.Answer> leaves = List.of(new Execution.Answer(
                 Optional.of(CLIENT), Optional.empty(), ByteString.copyFrom(new byte[leafBytes]), digest.bytes(), 0));
         Execution execution = new Execution(
-                sequence, digest, leaves, Execution.tree(Replies.GENESIS.groupId(), sequence, leaves), work, 0, List.of());
+                sequence,
+                digest,
+                leaves,
+                Execution.tree(Replies.GENESIS.groupId(), sequence, leaves),
+                work,
+                0,
+                List.of());
         router.onExecuted(
                 new DecidedBatch(sequence, List.of(envelope), List.of(digest)),
                 execution,

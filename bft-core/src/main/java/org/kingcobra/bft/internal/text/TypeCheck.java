@@ -1,0 +1,40 @@
+package org.kingcobra.bft.internal.text;
+
+import java.util.function.BinaryOperator;
+
+/** The text of the refusal {@code TYPES_DIFFER}. A replica writes its own types, and the client finds the difference. */
+public final class TypeCheck {
+    /**
+     * With this before its name, a request or an event only asks whether the client's types fit. If they do, the reply is
+     * {@code UNKNOWN_REQUEST}. No class has such a name.
+     */
+    public static final String QUESTION = "kingcobra.CheckTypes/";
+
+    /** The subject of the refusal if the answer's type differs. Other subjects are the names of requests and events. */
+    public static final String ANSWER = "the answer";
+
+    private static final String SEPARATOR = " has these types in the group:\n";
+
+    private TypeCheck() {}
+
+    /** A replica's explanation. */
+    public static String refusal(String subject, String layout) {
+        return subject + SEPARATOR + layout;
+    }
+
+    /**
+     * Turns a replica's explanation into one that names the difference.
+     *
+     * @param difference takes the subject and the group's layout of it
+     */
+    public static String explain(String refusal, BinaryOperator<String> difference) {
+        int end = refusal.indexOf(SEPARATOR);
+        if (end < 0) {
+            return refusal;
+        }
+        String subject = refusal.substring(0, end);
+        return "this program's types of " + subject + " differ from the group's: "
+                + difference.apply(subject, refusal.substring(end + SEPARATOR.length()))
+                + ". Build it with the service's records, where each addition comes last and has @Since";
+    }
+}

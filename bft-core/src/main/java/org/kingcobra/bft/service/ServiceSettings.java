@@ -1,0 +1,86 @@
+package org.kingcobra.bft.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
+
+/** Hashes of the values that a typed service's constructor has chosen. They can change results, so replicas compare them. */
+final class ServiceSettings {
+    /** By name, then by the first version that has the value. */
+    private final Map<String, NavigableMap<Integer, Long>> hashes = new TreeMap<>();
+
+    /** Adds a setting. Each field of a record becomes a setting of its own, so that a message can name it. */
+    void set(String name, int since, Object value) {
+        if (value instanceof Record
+                && RecordCodec.ofValue(value).shape() instanceof Shape.Struct struct
+                && struct.type() == value.getClass()
+                && !struct.isBox()) {
+            for (Shape.Field field : struct.fields()) {
+                put(
+                        name + "." + field.name(),
+                        Math.max(since, field.since()),
+                        field.accessor().apply(value));
+            }
+        } else {
+            put(name, since, value);
+        }
+    }
+
+    private void put(String name, int since, Object value) {
+        Long hash = prefixOf(hashOf(value, since));
+        Long other = versions("setting " + name).putIfAbsent(since, hash);
+        checkArgument(
+                other == null || other.equals(hash),
+                "version %s has two values of %s: declare the later one after service.since(...)",
+                since,
+                name);
+    }
+
+    private static Digest hashOf(Object value, int version) {
+        if (value instanceof Optional<?> optional) {
+            return hashOf(optional.stream().toList(), version);
+        } else if (value instanceof List<?> list) {
+            Digest.Hasher hasher = Digest.hasher();
+            list.forEach(each -> hasher.add(hashOf(each, version)));
+            return hasher.digest();
+        }
+        Object plain = value instanceof ByteString bytes ? Digest.of(bytes) : value;
+        RecordCodec<Object> codec = RecordCodec.ofValue(plain);
+        return Digest.hasher()
+                .addSized(ByteString.copyFromUtf8(codec.name()))
+                .add(codec.encode(plain, version))
+                .digest();
+    }
+
+    /** Adds a value or entry that the constructor has written. The order does not count, and neither does a zero value. */
+    void fill(String collection, int since, ByteString bytes) {
+        if (!bytes.isEmpty()) {
+            versions("first contents of " + collection).merge(since, prefixOf(Digest.of(bytes)), Long::sum);
+        }
+    }
+
+    private static long prefixOf(Digest hash) {
+        return hash.bytes().asReadOnlyByteBuffer().getLong();
+    }
+
+    private NavigableMap<Integer, Long> versions(String name) {
+        return hashes.computeIfAbsent(name, unused -> new TreeMap<>());
+    }
+
+    /** The hashes, as a version has it. The caller may change the map. */
+    SortedMap<String, Long> fingerprints(int version) {
+        SortedMap<String, Long> fingerprints = new TreeMap<>();
+        hashes.forEach((name, versions) -> Optional.ofNullable(versions.floorEntry(version))
+                .ifPresent(hash -> fingerprints.put(name, hash.getValue())));
+        return fingerprints;
+    }
+}
