@@ -3,7 +3,10 @@ package org.kingcobra.sim.internal.model;
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -79,6 +82,7 @@ final class ModelVersions {
         service.getSchemaList().stream()
                 .filter(each -> each.getSince() <= version)
                 .forEach(each -> hashes.put(each.getName(), each.getHash()));
+        hashes.values().removeIf(hash -> hash == 0);
         return hashes;
     }
 
@@ -185,21 +189,38 @@ final class ModelVersions {
         running.putAll(inForce);
     }
 
+    /** A quorum must announce the same tags. Each service begins in the newest version that a quorum of those can run. */
     private void recordFirstServices(long sequence) {
         Configuration next = members.at(sequence + 1);
-        List<List<Version>> lists = next.voters().stream()
+        int quorum = ModelMembers.quorumOf(next);
+        List<List<ServiceProto>> founders = new ArrayList<>();
+        next.voters().stream()
                 .map(replicaId -> announcements.get(next.key(replicaId).orElseThrow()))
                 .filter(Objects::nonNull)
-                .map(services -> services.stream()
-                        .map(each -> Version.of(each, each.getOldestVersion()))
-                        .toList())
-                .toList();
-        for (List<Version> first : lists) {
-            if (!isRecorded && Collections.frequency(lists, first) >= ModelMembers.quorumOf(next)) {
-                isRecorded = true;
-                first.forEach(version -> enter(version, sequence));
-            }
+                .forEach(founders::add);
+        List<List<Integer>> tags = founders.stream().map(ModelVersions::tagsOf).toList();
+        founders.removeIf(list -> Collections.frequency(tags, tagsOf(list)) < quorum);
+        List<Version> first = new ArrayList<>();
+        while (!founders.isEmpty() && first.size() < founders.get(0).size()) {
+            int index = first.size();
+            List<ServiceProto> offers =
+                    founders.stream().map(list -> list.get(index)).toList();
+            Optional<Version> newest = offers.stream()
+                    .map(offer -> Version.of(offer, offer.getNewestVersion()))
+                    .filter(version -> offers.stream().filter(version::isRunBy).count() >= quorum)
+                    .max(Comparator.comparingInt(Version::number));
+            founders.removeIf(list ->
+                    newest.filter(version -> version.isRunBy(list.get(index))).isEmpty());
+            newest.ifPresent(first::add);
         }
+        isRecorded = !founders.isEmpty();
+        if (isRecorded) {
+            first.forEach(version -> enter(version, sequence));
+        }
+    }
+
+    private static List<Integer> tagsOf(List<ServiceProto> services) {
+        return Lists.transform(services, ServiceProto::getTag);
     }
 
     private void switchIfAllRun(ServiceProto service, long sequence) {
@@ -224,12 +245,15 @@ final class ModelVersions {
         }
         List<ServiceProto> own =
                 CoreModel.parse(executor.announcement()).getAnnounce().getServicesList();
+        List<ServiceStatus> actual = executor.services();
         found.expect(
                 "the status of the services",
-                own.stream()
-                        .map(service -> status(service, executor.sequence()))
+                Streams.zip(
+                                own.stream(),
+                                actual.stream(),
+                                (service, mount) -> status(service, mount.oldestVersion(), executor.sequence()))
                         .toList(),
-                executor.services());
+                actual);
         for (ClientId key : announcers) {
             found.expect(
                     "the record that a key has announced these mounts",
@@ -238,7 +262,7 @@ final class ModelVersions {
         }
     }
 
-    private ServiceStatus status(ServiceProto own, long sequence) {
+    private ServiceStatus status(ServiceProto own, int oldest, long sequence) {
         Version newest = successor(own, own.getNewestVersion());
         Set<Integer> awaited = new TreeSet<>();
         deciding(sequence)
@@ -251,7 +275,7 @@ final class ModelVersions {
         return new ServiceStatus(
                 own.getTag(),
                 own.getName(),
-                own.getOldestVersion(),
+                oldest,
                 own.getNewestVersion(),
                 number,
                 since.getOrDefault(own.getTag(), 0L),
