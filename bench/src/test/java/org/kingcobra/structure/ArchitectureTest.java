@@ -98,7 +98,7 @@ class ArchitectureTest {
             transfer: membership message order state wire
             log: bft message order state wire
             execution: bft crypto membership message order pool schema state typed wire
-            client: bft crypto execution membership message wire
+            client: bft crypto execution membership message typed wire
             testing: bft crypto execution membership message schema service state verify wire
             replica: bft crypto execution log membership message order pool state transfer wire
             backup: bft crypto execution log membership message state transfer wire

@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
@@ -61,7 +62,7 @@ final class UnorderedReads<C> {
 
     void add(Asked<C> asked, long nowMicros) {
         if (tryMicros == 0
-                || (needsSignatures && !isDescribe(asked))
+                || (needsSignatures && !isNeverOrdered(asked))
                 || open.size() >= Limits.UNORDERED_READS_MAX
                 || asked.operation().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX) {
             order(asked);
@@ -74,11 +75,13 @@ final class UnorderedReads<C> {
         tryAgain(read, nowMicros);
     }
 
-    /** The schema is no state: replicas refuse an ordered read of it, and their releases may describe it differently. */
-    private static boolean isDescribe(Asked<?> read) {
+    /** The schema and the reason of a refusal are no state: releases may word them differently, so an ordered read is refused. */
+    private static boolean isNeverOrdered(Asked<?> read) {
         return read.operation().service() == NamedRequest.TAG
-                && NamedRequest.decode(read.operation().payload(), Describe.class)
-                        .isPresent();
+                && (NamedRequest.decode(read.operation().payload(), Describe.class)
+                                .isPresent()
+                        || NamedRequest.decode(read.operation().payload(), Explain.class)
+                                .isPresent());
     }
 
     void receive(int replica, long number, ReadResponse answer, long nowMicros) {
@@ -136,7 +139,7 @@ final class UnorderedReads<C> {
     private void finish(Open read) {
         open.remove(read.number);
         for (int replica : read.answers.outvoted()) {
-            if (!isDescribe(read.asked)) {
+            if (!isNeverOrdered(read.asked)) {
                 effects.accept(new ClientEffect.Blame<>(
                         new ReplicaFault(ReplicaFault.Kind.FALSE_READ, replica, ByteString.EMPTY)));
             }

@@ -11,6 +11,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.Namespace;
 
 /**
@@ -36,7 +37,8 @@ public record Explain(ByteString payload) {
 
     /**
      * Adds the reason to the refusal of a malformed request, for a caller that lacks the service's classes. The result is for
-     * people. It is the reply itself for any other status, or if f+1 replicas do not give one reason in time.
+     * people. It is the reply itself for any other status, for a request that is too large for an unordered read, or if the
+     * replicas do not give one reason in time.
      */
     public static Reply withReason(Client client, int tag, ByteString payload, Reply reply) {
         if (tag != NamedRequest.TAG || !reply.is(CoreStatus.MALFORMED_COMMAND)) {
@@ -44,7 +46,7 @@ public record Explain(ByteString payload) {
         }
         ByteString query = NamedRequest.payloadOf(new Explain(payload));
         try {
-            for (int i = 0; i < TRIES; i++) {
+            for (int i = 0; i < TRIES && query.size() <= Limits.UNORDERED_QUERY_BYTES_MAX; i++) {
                 Reply reason = client.submitRead(tag, query).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 if (reason.isDone()) {
                     return reason.result().isEmpty() ? reply : Reply.malformed(reply.text() + ": " + reason.text());
