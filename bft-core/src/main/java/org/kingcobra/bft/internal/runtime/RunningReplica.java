@@ -707,10 +707,11 @@ public final class RunningReplica implements ReplicaHandle {
             monitor.received(frame.from(), message);
             node.receive(frame.from(), message, nowMicros()).ifPresent(reason -> refuse(frame, reason));
             int leader = node.order().map(OrderingReplica::leader).orElse(-1);
-            if (message instanceof Message.Forward && leader == replicaId) {
-                return frame.key()
-                        .filter(key -> budgets.takeForward(key, nowMicros()))
-                        .isPresent();
+            if (message instanceof Message.Forward && frame.key().isPresent()) {
+                if (leader == replicaId && budgets.takeForward(frame.key().get(), nowMicros())) {
+                    return true;
+                }
+                budgets.chargeForward(frame.key().get(), frame.bytes().size(), nowMicros());
             }
             return (message instanceof Message.Propose || message instanceof Message.ProposeDigests)
                     && leader == frame.from();

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Limits;
 
 /**
  * The time that each key may take of a replica's thread with frames that no batch pays for. Each key has a token bucket of
@@ -38,6 +39,9 @@ public final class SenderBudgets {
 
     /** This many bytes of a frame may be fields of two bytes each, and cost a further step. */
     private static final int DENSE_BYTES = 128 << 10;
+
+    /** The cost of decoding one operation of an envelope, which takes two bytes at least. */
+    private static final long OPERATION_STEPS = 8;
 
     private static final int AWAITED_MAX = 64;
     private static final int FORWARDS_MAX = 16;
@@ -81,6 +85,12 @@ public final class SenderBudgets {
     /** On a frame that was handled: charge its bytes, and the signatures that were verified for it. */
     public synchronized void charge(ClientId key, int bytes, long signatures, long nowMicros) {
         bucket(key, nowMicros).add(-steps(bytes, Math.min(signatures, SIGNATURES_MAX)));
+    }
+
+    /** On a FORWARD that is not free: charge the envelope's signature and operations, beside the frame. */
+    synchronized void chargeForward(ClientId key, int bytes, long nowMicros) {
+        long operations = Math.min(bytes / 2, 2 * Limits.ENVELOPE_OPERATIONS_MAX);
+        bucket(key, nowMicros).add(-SIGNATURE_STEPS - operations * OPERATION_STEPS);
     }
 
     /** On a malformed frame: empty the bucket, and pause the key for at least a second. */

@@ -47,6 +47,16 @@ class SenderBudgetsTest {
     }
 
     @Test
+    void forwardsOfManySmallOperationsAreReadFarMoreSlowly() {
+        Runnable frame = () -> {
+            budgets.charge(PEER, 16 << 10, 0, nowMicros);
+            budgets.chargeForward(PEER, 16 << 10, nowMicros);
+        };
+        flood(frame);
+        assertTrue(flood(frame) <= 700);
+    }
+
+    @Test
     void aMalformedFramePausesItsSenderForASecond() {
         assertEquals(10, flood(() -> budgets.malformed(PEER, nowMicros)));
         assertEquals(0, budgets.pauseMicros(PEER, nowMicros));
