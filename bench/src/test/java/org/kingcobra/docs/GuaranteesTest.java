@@ -30,7 +30,8 @@ class GuaranteesTest {
                 List.of(),
                 quotes.stream().filter(quote -> !readme.contains(quote)).toList());
 
-        String guarantees = readme.substring(readme.indexOf("- **", readme.indexOf("## Guarantees")), readme.indexOf("## Limits"))
+        String guarantees = readme.substring(
+                        readme.indexOf("- **", readme.indexOf("## Guarantees")), readme.indexOf("## Limits"))
                 .replaceAll("\\*\\*.*?\\*\\*", "");
         assertEquals(
                 List.of(),
