@@ -240,7 +240,7 @@ class InventoryUpgradeIT {
                     .out()
                     .contains("service inventory: version 2 in force"));
 
-            assertEquals("1", call(0, "Cancel", cancel));
+            assertEquals("\"1\"", call(0, "Cancel", cancel));
             assertEquals("kingcobra: REFUSED NO_SUCH_HOLD", call(1, "Cancel", cancel));
             long bought = buyer.finish();
             String stock = run(0, "client", "--config", groupFile(), "call", "StockOf", "{\"sku\":\"tea\"}");

@@ -81,7 +81,7 @@ class ReplicaMonitorTest {
     @Test
     void aLoopThatHangsInABatchDoesNotKeepItsHealthyGauges() {
         assertEquals("READY 1", after(1, 5, 5, 5, 5));
-        monitor.executing(new DecidedBatch(6, List.of(ByteString.EMPTY), List.of()));
+        monitor.executing(new DecidedBatch(6, List.of(ByteString.EMPTY)));
         assertEquals(0, monitor.level(Level.PENDING_ENVELOPES));
         nowMicros += 6_000_000;
         assertEquals(-3, monitor.level(Level.FAULTS_TOLERATED));
