@@ -19,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -156,13 +157,18 @@ final class Intruder implements Closeable {
     }
 
     Optional<ByteString> receive(FrameKind wanted, Consumer<FrameKind> skipped) {
+        return receive(Set.of(wanted), skipped);
+    }
+
+    /** The next frame of one of these kinds; empty if the connection ends first. */
+    Optional<ByteString> receive(Set<FrameKind> wanted, Consumer<FrameKind> skipped) {
         try {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             while (true) {
                 byte[] payload = new byte[in.readInt()];
                 FrameKind kind = FrameKind.forNumber(in.readByte());
                 in.readFully(payload);
-                if (kind == wanted) {
+                if (wanted.contains(kind)) {
                     return Optional.of(ByteString.copyFrom(payload));
                 }
                 skipped.accept(kind);

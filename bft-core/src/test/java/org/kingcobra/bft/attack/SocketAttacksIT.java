@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -184,21 +185,25 @@ class SocketAttacksIT {
     void aReplayedRequestExecutesOnce() throws IOException {
         Identity sender = Identities.generate();
         ByteString envelope = attacks.envelope(sender, 1, List.of(Chronicle.line("once")));
-        for (int round = 0; round < 2; round++) {
-            order(sender, envelope);
-        }
+        order(sender, envelope);
+        sendUntil(sender, envelope, Set.of(FrameKind.SPENT));
         group.expect("once");
     }
 
-    /** Sends an envelope to every replica, and waits for the answer of replica 0. */
+    /** Waits until replica 0 has executed the envelope. If its answer is lost, it calls the next copy spent. */
     private void order(Identity sender, ByteString envelope) {
+        sendUntil(sender, envelope, Set.of(FrameKind.REPLY, FrameKind.SPENT));
+    }
+
+    /** Sends an envelope to every replica, and waits for such a frame of replica 0. */
+    private void sendUntil(Identity sender, ByteString envelope, Set<FrameKind> awaited) {
         await().atMost(AttackedGroup.TIMEOUT).pollInSameThread().until(() -> {
             try (Closer closer = Closer.create()) {
                 List<Intruder> links = IntStream.range(0, AttackedGroup.REPLICAS)
                         .mapToObj(replicaId -> closer.register(Intruder.as(group, replicaId, sender, Lane.CLIENT_LANE)))
                         .toList();
                 links.forEach(link -> link.send(FrameKind.REQUEST, envelope));
-                return links.get(0).receive(FrameKind.REPLY).isPresent();
+                return links.get(0).receive(awaited, skipped -> {}).isPresent();
             }
         });
     }

@@ -389,7 +389,14 @@ public final class ReplyCollector {
             return kind != Kind.LEFT_OUT_A_BATCH
                     ? answer.sequence() == truth.sequence()
                             && !answer.position().equals(truth)
-                    : leavesOut(answer, truth) && contradicts(answer.leaf(), accepted);
+                    : leavesOut(answer, truth)
+                            && (contradicts(answer.leaf(), accepted) || contradictsSigners(answer, truth));
+        }
+
+        /** The accepted answer may be the false one. Its signers are then suspected like those that dispute it. */
+        private boolean contradictsSigners(ReplicaAnswer answer, Position truth) {
+            return answers.stream()
+                    .anyMatch(other -> other.position().equals(truth) && contradicts(answer.leaf(), other.leaf()));
         }
 
         /** Events and malformed answers contradict each other whenever their bytes differ. */
