@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.Verdict;
@@ -53,6 +56,7 @@ final class CallText {
     private final Reply reply;
     private final boolean isTransfer;
     private final Optional<NamedRequest> named;
+    private final Optional<Declaration> declared;
 
     CallText(List<Mount> mounts, AddressBook names, Proven.Answered call) {
         this.schema = Services.schema(mounts, RecordCodec.NEWEST);
@@ -65,6 +69,11 @@ final class CallText {
         this.request = call.request();
         this.reply = call.reply();
         this.named = request.service() == NamedRequest.TAG ? NamedRequest.decode(request.payload()) : Optional.empty();
+        this.declared = named.flatMap(typed -> mounts.stream()
+                .flatMap(mount -> Services.declarations(mount).stream())
+                .filter(each -> each.kind() == Declaration.Kind.COMMAND || each.kind() == Declaration.Kind.QUERY)
+                .filter(each -> each.name().equals(typed.name()))
+                .max(Comparator.comparingInt(Declaration::since)));
     }
 
     /** The name of a typed request. Pass it through {@link SafeText} before you print it. */
@@ -72,8 +81,30 @@ final class CallText {
         return named.map(NamedRequest::name);
     }
 
-    /** The request as a record, in JSON. Bytes that the service could not read have no such form. */
+    /** The request as its constructor leaves it, in JSON. A refused one that the constructor rejects keeps its signed values. */
     Optional<String> requestRecord() {
+        return signedRecord()
+                .flatMap(signed -> declared.flatMap(
+                                each -> tidied(each.type(), named.orElseThrow().body()))
+                        .flatMap(body -> decoded(body, ApiSchema.Entry::type))
+                        .or(() -> reply.isDone() || reply.effective() ? Optional.empty() : Optional.of(signed)));
+    }
+
+    /** The values in the signed bytes, in JSON, if the constructor changes them. */
+    Optional<String> untidyRecord() {
+        return requestRecord().flatMap(tidy -> signedRecord().filter(signed -> !signed.equals(tidy)));
+    }
+
+    private static <T> Optional<ByteString> tidied(RecordCodec<T> codec, ByteString body) {
+        try {
+            return Optional.of(codec.encode(codec.decodeRequest(body, RecordCodec.NEWEST)));
+        } catch (MalformedStateException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Bytes that the service could not read have no form as a record. */
+    private Optional<String> signedRecord() {
         return reply.is(CoreStatus.MALFORMED_COMMAND)
                 ? Optional.empty()
                 : named.flatMap(typed -> decoded(typed.body(), ApiSchema.Entry::type));

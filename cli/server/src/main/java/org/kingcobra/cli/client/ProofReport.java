@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
@@ -85,6 +86,10 @@ final class ProofReport {
                         .orElse("a " + what + " to the service "
                                 + serviceName(call.request().service()))
                 + (meaning.isEmpty() || call.isQuery() ? ": " + shortened(text.requestJson()) : "."));
+        text.untidyRecord()
+                .ifPresent(signed -> proves.add(
+                        "The service reads the request as its constructor leaves it. The signed bytes hold other values: "
+                                + shortened(signed)));
         if (call.reply().isDone()) {
             proves.add("The group answered it " + when(call)
                     + (meaning.isEmpty() ? ": " + shortened(text.answerJson()) : "."));
@@ -257,6 +262,11 @@ final class ProofReport {
         }
         json.writeFieldName("request");
         json.writeRawValue(text.requestJson());
+        Optional<String> untidy = text.untidyRecord();
+        if (untidy.isPresent()) {
+            json.writeFieldName("signedRequest");
+            json.writeRawValue(untidy.get());
+        }
         json.writeStringField("status", call.reply().statusName());
         json.writeBooleanField("effective", call.reply().effective());
         json.writeFieldName("answer");

@@ -20,6 +20,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
@@ -41,15 +42,26 @@ class ProofReportTest {
 
     record Convict(String subject) implements Command<Boolean> {}
 
+    record Pay(long amount) implements Command<Long> {
+        Pay {
+            amount = Math.min(amount, 100);
+        }
+    }
+
+    record Unchecked(long amount) {}
+
     private static String report(Receipt<?> receipt, Mount... known) {
+        return explained(receipt, known).text();
+    }
+
+    private static ProofReport explained(Receipt<?> receipt, Mount... known) {
         return new ProofReport(
-                        ProofFile.verify(receipt.file(), ConfigurationChain.of(ServiceHarness.genesis()))
-                                .toOptional()
-                                .orElseThrow(),
-                        ServiceHarness.groupId(),
-                        List.of(known),
-                        new AddressBook(Map.of("bob", BOB, "alice", ALICE)))
-                .text();
+                ProofFile.verify(receipt.file(), ConfigurationChain.of(ServiceHarness.genesis()))
+                        .toOptional()
+                        .orElseThrow(),
+                ServiceHarness.groupId(),
+                List.of(known),
+                new AddressBook(Map.of("bob", BOB, "alice", ALICE)));
     }
 
     /** A user's service may have the ledger's tag, and may accept the bytes of a transfer. */
@@ -99,6 +111,28 @@ class ProofReportTest {
         assertTrue(text.indexOf("5000 to") > text.indexOf("Its limits"), text);
         assertFalse(report(bob.receipt(new Recall("rent")), LEDGER, IdempotencyService.mount())
                 .contains("5000 to"));
+    }
+
+    @Test
+    void aRequestIsShownAsItsConstructorLeavesIt() {
+        Mount till = Services.mount("till", service -> {
+            service.command(Pay.class, (pay, call) -> pay.amount());
+            return this;
+        });
+        Client bob = ServiceHarness.with(till, IdempotencyService.mount()).client("bob");
+        ByteString untidy = new NamedRequest(
+                        RecordCodec.of(Pay.class).name(),
+                        RecordCodec.of(Unchecked.class).encode(new Unchecked(1_000_000)))
+                .encode();
+
+        for (Receipt<?> receipt : List.of(
+                bob.receipt(NamedRequest.TAG, untidy), bob.receipt(new ExecuteOnce("a", NamedRequest.TAG, untidy)))) {
+            assertSays(report(receipt, till), "Pay: {\"amount\":\"100\"}", "other values: {\"amount\":\"1000000\"}");
+            assertSays(
+                    explained(receipt, till).json(),
+                    "\"request\":{\"amount\":\"100\"},\"signedRequest\":{\"amount\":\"1000000\"}");
+        }
+        assertFalse(explained(bob.receipt(new Pay(7)), till).json().contains("signedRequest"));
     }
 
     @Test
