@@ -124,11 +124,25 @@ final class CallText {
         return answerRecord().orElseGet(() -> bytesJson(reply.result()));
     }
 
+    /** "request" or "answer", if this program's type for it does not fit the sender's hashes. Then nothing is decoded. */
+    Optional<String> typeMismatch() {
+        return declared.flatMap(own -> {
+            NamedRequest sent = named.orElseThrow();
+            if (!own.type().fits(sent.requestHashes(), RecordCodec.NEWEST)) {
+                return Optional.of("request");
+            }
+            return own.result()
+                    .filter(answer -> !answer.fits(sent.answerHashes(), RecordCodec.NEWEST))
+                    .map(unused -> "answer");
+        });
+    }
+
     private Optional<String> decoded(ByteString bytes, ToIntFunction<ApiSchema.Entry> type) {
         try {
             return schema.entries().stream()
                     .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT && name().equals(Optional.of(entry.name())))
-                    .filter(entry -> bytes.size() <= DECODED_BYTES_MAX)
+                    .filter(entry ->
+                            bytes.size() <= DECODED_BYTES_MAX && typeMismatch().isEmpty())
                     .findFirst()
                     .map(entry -> new JsonDecoder(schema).decode(type.applyAsInt(entry), bytes));
         } catch (IllegalArgumentException e) {
@@ -148,7 +162,7 @@ final class CallText {
     /** Sentences that explain the answers of standard services whose records are hard to read. */
     List<String> meaning() {
         List<String> lines = new ArrayList<>();
-        if (reply.isDone()) {
+        if (reply.isDone() && typeMismatch().isEmpty()) {
             typed(Mint.class).flatMap(this::minted).ifPresent(lines::add);
             typed(Recall.class)
                     .ifPresent(recall -> lines.add(

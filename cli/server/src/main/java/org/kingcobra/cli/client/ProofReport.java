@@ -104,7 +104,11 @@ final class ProofReport {
         limits.add("It says nothing about later batches.");
         limits.add("It shows what the group answered, not that the service's rules or the client's claims are right.");
         limits.add("If more than f = " + f + " replicas were faulty, the group may have given a contrary answer too.");
-        if (text.name().isPresent()) {
+        if (text.typeMismatch().isPresent()) {
+            limits.add(
+                    "WARNING: this program's type of the " + text.typeMismatch().get()
+                            + " differs from the sender's, so it shows only bytes. Name the sender's release with --service.");
+        } else if (text.name().isPresent()) {
             limits.add(
                     text.requestRecord().isPresent()
                             ? "The names of fields come from this program's classes. The replicas signed only the values."
@@ -259,6 +263,9 @@ final class ProofReport {
             json.writeStringField("name", text.name().get());
         } else {
             json.writeNumberField("service", call.request().service());
+        }
+        if (text.typeMismatch().isPresent()) {
+            json.writeStringField("typeMismatch", text.typeMismatch().get());
         }
         json.writeFieldName("request");
         json.writeRawValue(text.requestJson());

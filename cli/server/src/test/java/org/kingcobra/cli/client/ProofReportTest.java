@@ -20,7 +20,9 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
@@ -49,6 +51,43 @@ class ProofReportTest {
     }
 
     record Unchecked(long amount) {}
+
+    @Namespace("bank")
+    @SuppressWarnings("SameNameButDifferent") // Two releases have the same names.
+    static final class Bank {
+        enum Currency {
+            EUR,
+            JPY,
+            USD
+        }
+
+        record Wire(long amount, Currency currency) implements Command<Boolean> {}
+
+        record Home() implements Command<Currency> {}
+
+        Bank(Definition service) {
+            service.command(Wire.class, (wire, call) -> true);
+            service.command(Home.class, (home, call) -> Currency.JPY);
+        }
+    }
+
+    @Namespace("bank")
+    @SuppressWarnings("SameNameButDifferent") // Two releases have the same names.
+    static final class ShiftedBank {
+        enum Currency {
+            EUR,
+            USD
+        }
+
+        record Wire(long amount, Currency currency) implements Command<Boolean> {}
+
+        record Home() implements Command<Currency> {}
+
+        ShiftedBank(Definition service) {
+            service.command(Wire.class, (wire, call) -> true);
+            service.command(Home.class, (home, call) -> Currency.USD);
+        }
+    }
 
     private static String report(Receipt<?> receipt, Mount... known) {
         return explained(receipt, known).text();
@@ -133,6 +172,26 @@ class ProofReportTest {
                     "\"request\":{\"amount\":\"100\"},\"signedRequest\":{\"amount\":\"1000000\"}");
         }
         assertFalse(explained(bob.receipt(new Pay(7)), till).json().contains("signedRequest"));
+    }
+
+    @Test
+    void classesThatDifferFromTheSendersShowOnlyBytes() {
+        Mount bank = Services.mount("bank", Bank::new);
+        Mount shifted = Services.mount("bank", ShiftedBank::new);
+        Client bob = ServiceHarness.with(bank, IdempotencyService.mount()).client("bob");
+        Bank.Wire wire = new Bank.Wire(10_000, Bank.Currency.JPY);
+
+        Map.<Receipt<?>, String>of(
+                        bob.receipt(wire), "request",
+                        bob.receipt(new ExecuteOnce("a", NamedRequest.TAG, NamedRequest.payloadOf(wire))), "request",
+                        bob.receipt(new Bank.Home()), "answer")
+                .forEach((receipt, part) -> {
+                    assertSays(report(receipt, bank), "JPY");
+                    String json = explained(receipt, shifted).json();
+                    assertFalse(json.contains("USD"), json);
+                    assertSays(json, "\"typeMismatch\":\"" + part + "\"");
+                    assertSays(report(receipt, shifted), "type of the " + part + " differs from the sender's");
+                });
     }
 
     @Test
