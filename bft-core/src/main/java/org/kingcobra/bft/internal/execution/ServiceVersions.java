@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -191,7 +192,7 @@ final class ServiceVersions {
                         .toList())
                 .filter(founders -> founders.size() >= quorum)
                 .findFirst()
-                .flatMap(founders -> newestOfQuorum(founders, quorum))
+                .flatMap(founders -> newestOfQuorum(founders, quorum).or(() -> sharedByPair(founders, quorum)))
                 .ifPresent(first -> {
                     table.set(new Table(true, ImmutableSortedMap.of()));
                     first.forEach(service -> enter(service, configuration, sequence));
@@ -224,6 +225,30 @@ final class ServiceVersions {
             founders.removeIf(list -> !list.get(index).covers(newest.get()));
         }
         return Optional.of(first);
+    }
+
+    /**
+     * Narrowing may keep a faulty founder and drop a correct one. Then each pair of founders, also a founder with itself,
+     * proposes the lower of its newest versions. The first proposal that Q can run counts. This compares n^3 lists at most.
+     */
+    private static Optional<List<ServiceRange>> sharedByPair(List<List<ServiceRange>> founders, int quorum) {
+        List<List<ServiceRange>> releases = founders.stream().distinct().toList();
+        return releases.stream()
+                .flatMap(one -> releases.stream().map(other -> lowerOf(one, other)))
+                .filter(wanted -> founders.stream()
+                                .filter(list -> Streams.zip(list.stream(), wanted.stream(), ServiceRange::covers)
+                                        .allMatch(Boolean::booleanValue))
+                                .count()
+                        >= quorum)
+                .findFirst();
+    }
+
+    private static List<ServiceRange> lowerOf(List<ServiceRange> one, List<ServiceRange> other) {
+        return Streams.zip(
+                        one.stream(),
+                        other.stream(),
+                        (own, others) -> own.at(Math.min(own.newest(), others.newest()), ImmutableSortedSet.of()))
+                .toList();
     }
 
     private void switchIfAllRun(ServiceRange service, List<Configuration> deciding, long sequence) {

@@ -139,6 +139,26 @@ class ServiceVersionsTest {
         assertEquals(2, shop().versionInForce());
     }
 
+    /** In the second case each correct release is ahead in one service, so no announcement names the shared versions. */
+    @Test
+    void aFaultyFounderCannotKeepAQuorumOfCorrectOnesFromStarting() {
+        Mount other = BILLING.withConfiguration(ByteString.copyFromUtf8("other"));
+        for (Mount billing : List.of(BILLING, BILLING.withVersions(1, 2))) {
+            GovernedExecutor founded = new GovernedExecutor();
+            founded.executor = newExecutor(NEW, BILLING);
+            founded.order(KEYS.get(3), newExecutor(NEW, other).announcement()).orThrow();
+            founded.order(KEYS.get(0), newExecutor(NEW, BILLING).announcement()).orThrow();
+            founded.order(KEYS.get(1), newExecutor(NEW, BILLING).announcement()).orThrow();
+            assertFalse(founded.executor.hasServices());
+            founded.order(KEYS.get(2), newExecutor(OLD, billing).announcement()).orThrow();
+            assertEquals(
+                    List.of(1, 1),
+                    founded.executor.services().stream()
+                            .map(ServiceStatus::versionInForce)
+                            .toList());
+        }
+    }
+
     @Test
     void foundersThatDisagreeNameTheSetting() {
         IntFunction<Mount> fee = cents -> Services.mount("till", service -> service.setting("fee", cents));

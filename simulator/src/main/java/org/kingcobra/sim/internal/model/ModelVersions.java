@@ -200,6 +200,7 @@ final class ModelVersions {
                 .forEach(founders::add);
         List<List<Integer>> tags = founders.stream().map(ModelVersions::tagsOf).toList();
         founders.removeIf(list -> Collections.frequency(tags, tagsOf(list)) < quorum);
+        List<List<ServiceProto>> all = List.copyOf(founders);
         List<Version> first = new ArrayList<>();
         while (!founders.isEmpty() && first.size() < founders.get(0).size()) {
             int index = first.size();
@@ -213,10 +214,31 @@ final class ModelVersions {
                     newest.filter(version -> version.isRunBy(list.get(index))).isEmpty());
             newest.ifPresent(first::add);
         }
-        isRecorded = !founders.isEmpty();
-        if (isRecorded) {
-            first.forEach(version -> enter(version, sequence));
+        Optional<List<Version>> chosen = founders.isEmpty() ? proposalOfAPair(all, quorum) : Optional.of(first);
+        isRecorded = chosen.isPresent();
+        chosen.ifPresent(versions -> versions.forEach(version -> enter(version, sequence)));
+    }
+
+    /** If narrowing fails, the first pair of founders counts whose lower newest versions a quorum can run. */
+    private static Optional<List<Version>> proposalOfAPair(List<List<ServiceProto>> founders, int quorum) {
+        for (List<ServiceProto> one : founders) {
+            for (List<ServiceProto> other : founders) {
+                List<Version> proposal = new ArrayList<>();
+                List<List<ServiceProto>> able = new ArrayList<>(founders);
+                for (int i = 0; i < one.size(); i++) {
+                    int index = i;
+                    Version version = Version.of(
+                            one.get(i),
+                            Math.min(one.get(i).getNewestVersion(), other.get(i).getNewestVersion()));
+                    proposal.add(version);
+                    able.removeIf(list -> !version.isRunBy(list.get(index)));
+                }
+                if (able.size() >= quorum) {
+                    return Optional.of(proposal);
+                }
+            }
         }
+        return Optional.empty();
     }
 
     private static List<Integer> tagsOf(List<ServiceProto> services) {
