@@ -143,7 +143,8 @@ public final class Admitting {
      */
     Batch nextBatch(long sequence) {
         while (true) {
-            List<Request> taken = freshness.mayPropose() ? pool.take(sequence) : pool.takeOfReplicas(sequence);
+            List<Request> taken =
+                    freshness.mayPropose() ? pool.take(sequence) : pool.takeOfReplicas(sequence, state.membership::isOf);
             Batch batch = taken.isEmpty() ? Batch.EMPTY : state.validation.proposable(batchOf(taken));
 
             Set<Digest> kept = new LinkedHashSet<>(batch.digests());

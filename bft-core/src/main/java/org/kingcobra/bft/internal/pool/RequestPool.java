@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -164,11 +165,16 @@ public final class RequestPool {
         return batch;
     }
 
-    /** The leader's next batch while the clients must wait: one envelope of each replica, the oldest first. */
-    public List<Request> takeOfReplicas(long sequence) {
+    /**
+     * The leader's next batch while the clients must wait: one envelope of each replica, the oldest first.
+     *
+     * @param isStillReplica whether a key belongs to a replica now. The voters take a removed one for a client
+     */
+    public List<Request> takeOfReplicas(long sequence, Predicate<ClientId> isStillReplica) {
         List<Request> batch = new ArrayList<>();
         long batchBytes = 0;
         for (Pending own : queue.firstOfReplicas().stream()
+                .filter(first -> isStillReplica.test(first.request().client()))
                 .sorted(Comparator.comparingLong(Pending::arrival))
                 .toList()) {
             batchBytes += own.request().envelope().size();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,36 @@ class ReconfiguredReplicaTest {
                 new Message.VoteMessage(TestReplica.MEMBERSHIP.sign(
                         4, NEW, SignedKind.ACCEPT, new Slot(ID, 0, 3), Batch.EMPTY.digest())));
         assertEquals(Optional.of(Refusal.INVALID_SIGNATURE), node.replica.refusal());
+    }
+
+    /** The envelope of replica 3 is pending when its key is replaced. Agreed time is old afterwards. */
+    @Test
+    void aLeaderProposesTheReadingsWithoutTheEnvelopeOfARemovedReplica() {
+        TestReplica node = new TestReplica(0, Incarnation.first(4), TestReplica.SETTINGS, new TestReplica.Trust() {
+            @Override
+            public Applicant admits(ByteString envelope, Digest digest) {
+                return Applicant.of(TestReplica.KEYS
+                        .get(Integer.parseInt(envelope.toStringUtf8()))
+                        .id());
+            }
+        });
+        node.replica.freshness().onSample(new TimeFreshness.Sample(1_000_000_000, node.now, 200_000));
+        node.replica.submit(ByteString.copyFromUtf8("3"), node.now);
+        node.replica.submit(ByteString.copyFromUtf8("2"), node.now);
+        learn(node, now -> now.with(3, new Member(NEW.id(), "", true)));
+        Roster next = new Roster(ID, 2, Collections.nCopies(4, Digest.ZERO), 2, List.of());
+        Certificate decision = TestReplica.certificate(SignedKind.ACCEPT, 0, 1, TestReplica.ONE);
+        node.replica.step(new Event.Received(1, new Message.Decided(decision, TestReplica.ONE)), node.now);
+
+        List<Batch> proposed = node.handle(new Event.Executed(1, Optional.of(next), List.of())).stream()
+                .filter(Effect.Broadcast.class::isInstance)
+                .map(effect -> ((Effect.Broadcast) effect).message())
+                .filter(Message.Propose.class::isInstance)
+                .map(message -> ((Message.Propose) message).batch())
+                .filter(batch -> !batch.isEmpty())
+                .toList();
+
+        assertEquals(List.of(TestReplica.batch("2")), proposed);
     }
 
     private static TestReplica follower() {
