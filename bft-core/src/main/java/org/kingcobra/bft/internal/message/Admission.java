@@ -9,9 +9,14 @@ import java.util.List;
  *
  * @param reason an explanation for a person, or empty
  * @param displaced envelopes of other clients that the pool has dropped for this one. Those clients get BUSY
+ * @param isOvertaken whether this is the first copy of an envelope that a batch has executed before it arrived
  */
-public record Admission(Outcome outcome, String reason, List<ByteString> displaced) {
+public record Admission(Outcome outcome, String reason, List<ByteString> displaced, boolean isOvertaken) {
     public static final String DISPLACED = "a client with less pending took its place";
+
+    public Admission(Outcome outcome, String reason, List<ByteString> displaced) {
+        this(outcome, reason, displaced, /* isOvertaken= */ false);
+    }
 
     private Admission(Outcome outcome, String reason) {
         this(outcome, reason, List.of());
@@ -29,7 +34,7 @@ public record Admission(Outcome outcome, String reason, List<ByteString> displac
         REFUSED
     }
 
-    public static final Admission ANSWERED = new Admission(Outcome.KNOWN, "its answer is on its way");
+    public static final Admission ANSWERED = new Admission(Outcome.KNOWN, "its answer is on its way").asOvertaken();
     public static final Admission KNOWN = new Admission(Outcome.KNOWN, "");
     public static final Admission QUEUED = busy("it is pending behind more than half a leader timeout of other work");
     public static final String FULL = "the pool is full";
@@ -41,5 +46,14 @@ public record Admission(Outcome outcome, String reason, List<ByteString> displac
 
     public static Admission refused(String reason) {
         return new Admission(Outcome.REFUSED, reason);
+    }
+
+    public Admission asOvertaken() {
+        return new Admission(outcome, reason, displaced, /* isOvertaken= */ true);
+    }
+
+    /** Whether no batch pays for the request, so that its sender is charged. */
+    public boolean isInVain() {
+        return outcome != Outcome.TAKEN && !isOvertaken;
     }
 }

@@ -64,9 +64,16 @@ public final class Admitting {
     /** On a client's request, if it is valid and the pool has capacity: keep it. Otherwise return the reason. */
     Admission onRequest(ByteString envelope) {
         Digest digest = Digest.of(envelope);
-        if (dropsAsOvertaken(envelope, digest)) {
-            return Admission.ANSWERED;
-        } else if (pool.find(digest).isPresent()) {
+        if (!overtaken.remove(digest)) {
+            return admit(envelope, digest);
+        }
+        return dropsAsOvertaken(envelope)
+                ? Admission.ANSWERED
+                : admit(envelope, digest).asOvertaken();
+    }
+
+    private Admission admit(ByteString envelope, Digest digest) {
+        if (pool.find(digest).isPresent()) {
             long lateMicros = pool.arrivedMicros(digest) + state.settings.leaderTimeoutMicros() / 2;
             return executedMicros > lateMicros ? Admission.QUEUED : Admission.KNOWN;
         }
@@ -95,9 +102,8 @@ public final class Admitting {
      * harder than its peers and never catch up. A client that has missed the answer gets it on its next try.
      * An envelope that went to the leader alone comes here only because its client lacks answers.
      */
-    private boolean dropsAsOvertaken(ByteString envelope, Digest digest) {
-        return overtaken.remove(digest)
-                && Routing.of(envelope).filter(Routing::isToLeader).isEmpty()
+    private boolean dropsAsOvertaken(ByteString envelope) {
+        return Routing.of(envelope).filter(Routing::isToLeader).isEmpty()
                 && !overtakenAnswers.take(state.me, 1, state.nowMicros);
     }
 
@@ -143,8 +149,9 @@ public final class Admitting {
      */
     Batch nextBatch(long sequence) {
         while (true) {
-            List<Request> taken =
-                    freshness.mayPropose() ? pool.take(sequence) : pool.takeOfReplicas(sequence, state.membership::isOf);
+            List<Request> taken = freshness.mayPropose()
+                    ? pool.take(sequence)
+                    : pool.takeOfReplicas(sequence, state.membership::isOf);
             Batch batch = taken.isEmpty() ? Batch.EMPTY : state.validation.proposable(batchOf(taken));
 
             Set<Digest> kept = new LinkedHashSet<>(batch.digests());

@@ -731,7 +731,7 @@ public final class RunningReplica implements ReplicaHandle {
             }
             Admission admission = node.submit(envelope, nowMicros());
             monitor.admitted(admission);
-            if (admission.outcome() != Admission.Outcome.TAKEN && !admission.equals(Admission.ANSWERED)) {
+            if (admission.isInVain()) {
                 sender.sentInVain(envelope.size());
             }
             if (admission.reason().equals(EnvelopeCheck.UNSIGNED)) {

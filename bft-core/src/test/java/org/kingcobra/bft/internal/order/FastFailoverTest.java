@@ -104,6 +104,16 @@ class FastFailoverTest {
     }
 
     @Test
+    void onlyTheFirstCopyOfAnOvertakenRequestIsFree() {
+        TestReplica node = replica(1);
+        node.decides(1, TestReplica.batch("refused"));
+        node.executes(1);
+        ByteString late = ByteString.copyFromUtf8("refused");
+        assertFalse(node.replica.submit(late, node.now).isInVain());
+        assertTrue(node.replica.submit(late, node.now).isInVain());
+    }
+
+    @Test
     void aLeaderThatLagsAWholeWindowAnswersNoPing() {
         TestReplica node = replica(0);
         assertEquals(List.of("Pong >1"), sent(node.receive(1, new Message.Ping(1))));
