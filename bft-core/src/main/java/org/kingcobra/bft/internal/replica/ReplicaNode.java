@@ -377,6 +377,11 @@ public final class ReplicaNode {
         return barrier.isAtRest();
     }
 
+    /** Whether this replica is fetching a state, or the archive files of one. */
+    public boolean isFetchingState() {
+        return transfer.isUnderWay() || !transfer.hasArchive();
+    }
+
     /** Whether this replica has all archive files that its state names. Until then it executes nothing. */
     public boolean hasArchive() {
         return transfer.hasArchive();

@@ -48,6 +48,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.MessageLimits;
 import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.net.NetworkDriver;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
@@ -396,6 +397,7 @@ public final class RunningReplica implements ReplicaHandle {
         private final BatchValidation validation;
         private final ReplicaConfig config;
         private final MessageLimits messageLimits;
+        private final FreeProposals freeProposals = new FreeProposals();
 
         /** The checks of replicas' signatures so far. A frame pays for those that it causes. */
         private final AtomicLong verified = new AtomicLong();
@@ -691,10 +693,7 @@ public final class RunningReplica implements ReplicaHandle {
             return isAwaited;
         }
 
-        /**
-         * Returns whether the frame is free. The leader's proposal is, because a lagging replica executes nothing that would
-         * pay for it.
-         */
+        /** Returns whether the frame is free. */
         private boolean handleOrdering(Input.Frame frame) {
             Optional<Message> decoded = Optional.of(frame.bytes())
                     .filter(messageLimits::admits)
@@ -713,8 +712,21 @@ public final class RunningReplica implements ReplicaHandle {
                 }
                 budgets.chargeForward(frame.key().get(), frame.bytes().size(), nowMicros());
             }
-            return (message instanceof Message.Propose || message instanceof Message.ProposeDigests)
-                    && leader == frame.from();
+            if (message instanceof Message.Propose propose) {
+                return leader == frame.from() && isFree(propose.vote().slot());
+            }
+            return message instanceof Message.ProposeDigests digests
+                    && leader == frame.from()
+                    && isFree(digests.vote().slot());
+        }
+
+        /** A replica that fetches a state executes nothing that would pay for the leader's proposals, so all are free. */
+        private boolean isFree(Slot proposed) {
+            return node.isFetchingState()
+                    || node.order()
+                            .filter(order -> freeProposals.take(
+                                    proposed.sequence(), order.regency(), order.stableSequence(), order.logEnd()))
+                            .isPresent();
         }
 
         private void refuse(Input.Frame frame, Refusal reason) {

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
@@ -24,11 +25,15 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.net.NetworkDriver;
 import org.kingcobra.bft.internal.remote.LoopbackGroup;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
 class InboxTest {
@@ -52,8 +57,12 @@ class InboxTest {
     }
 
     private RunningReplica startReplica() {
+        return startReplica(0);
+    }
+
+    private RunningReplica startReplica(int replicaId) {
         Genesis genesis = new Genesis(Identities.nonce(), keys);
-        ReplicaHandle.Self member = new ReplicaHandle.Self(genesis, 0, ContractGroup.replica(0));
+        ReplicaHandle.Self member = new ReplicaHandle.Self(genesis, replicaId, ContractGroup.replica(replicaId));
         RunningReplica replica = new RunningReplica(
                 member,
                 ReplicaSetup.embedded(member, List.of(Chronicle.MOUNT), GroupOptions.DEFAULT, Ed25519.fastest()),
@@ -84,6 +93,27 @@ class InboxTest {
             assertFalse(isPausedAfter(replica, 2, unasked));
             assertTrue(IntStream.range(0, 100).anyMatch(again -> isPausedAfter(replica, 2, unasked)));
             assertFalse(isPausedAfter(replica, 3, new Message.Ping(0)));
+        } finally {
+            replica.close();
+        }
+    }
+
+    /** A bucket holds fewer than 100 of these proposals. */
+    @ParameterizedTest
+    @CsvSource({"1, 1, false", "1, 0, true", "1000000000, 1, true"})
+    void aLeaderIsPausedOnlyForRepeatedProposalsAndForThoseBeyondTheLog(long first, long stride, boolean isPaused) {
+        RunningReplica replica = startReplica(1);
+        try {
+            replica.budgets().executed(keys, 0, Long.MAX_VALUE / 1_024); // No bucket fills before this time.
+            Membership otherGroup = new Membership(Digest.ZERO, 0, keys, Ed25519.fastest());
+            Batch batch = Batch.of(List.of(ByteString.copyFrom(new byte[1 << 20])));
+            assertEquals(
+                    isPaused,
+                    IntStream.range(0, 100)
+                            .mapToObj(i -> new Slot(0, 0, first + i * stride))
+                            .map(slot -> otherGroup.sign(
+                                    0, ContractGroup.replica(0), SignedKind.PROPOSE, slot, batch.digest()))
+                            .anyMatch(vote -> isPausedAfter(replica, 0, new Message.Propose(vote, batch))));
         } finally {
             replica.close();
         }
