@@ -52,6 +52,9 @@ public final class SenderBudgets {
         long filledMicros;
         int freeForwards;
 
+        /** The end of the pause for a malformed frame. No refund moves it. */
+        long pausedUntilMicros = Long.MIN_VALUE;
+
         /** This replica's newest unanswered requests of a state transfer. */
         final Set<TransferMessage> awaited = new LinkedHashSet<>();
 
@@ -97,6 +100,7 @@ public final class SenderBudgets {
     public synchronized void malformed(ClientId key, long nowMicros) {
         Bucket bucket = bucket(key, nowMicros);
         bucket.steps = Math.min(bucket.steps, -MALFORMED_MICROS * STEPS_PER_MICRO);
+        bucket.pausedUntilMicros = Math.max(bucket.pausedUntilMicros, nowMicros + MALFORMED_MICROS);
     }
 
     /** On an executed batch of this size: refund each peer one copy of it, and the checks of two certificates. */
@@ -151,8 +155,13 @@ public final class SenderBudgets {
         return Optional.empty();
     }
 
-    /** The time until the key is out of debt, unless a refund comes first; 0 if its connections may read. */
+    /** The time until the key's connections may read, or 0. A refund shortens a debt, but no pause for a malformed frame. */
     public synchronized long pauseMicros(ClientId key, long nowMicros) {
-        return buckets.containsKey(key) ? Math.max(0, -bucket(key, nowMicros).steps / STEPS_PER_MICRO) : 0;
+        if (!buckets.containsKey(key)) {
+            return 0;
+        }
+        Bucket bucket = bucket(key, nowMicros);
+        long malformedMicros = Math.max(nowMicros, bucket.pausedUntilMicros) - nowMicros;
+        return Math.max(malformedMicros, -bucket.steps / STEPS_PER_MICRO);
     }
 }

@@ -76,6 +76,14 @@ class SenderBudgetsTest {
     }
 
     @Test
+    void refundsDoNotShortenThePauseForAMalformedFrame() {
+        budgets.malformed(PEER, nowMicros);
+        budgets.executed(PEERS, 64 << 20, nowMicros);
+        assertEquals(SECOND_MICROS, budgets.pauseMicros(PEER, nowMicros));
+        assertEquals(0, budgets.pauseMicros(PEER, nowMicros + SECOND_MICROS));
+    }
+
+    @Test
     void eachExecutedBatchMakesOneForwardFree() {
         assertFalse(budgets.takeForward(PEER, nowMicros));
         budgets.executed(PEERS, 0, nowMicros);
