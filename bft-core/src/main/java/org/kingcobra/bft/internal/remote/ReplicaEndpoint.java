@@ -24,6 +24,7 @@ import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.BootToken;
+import org.kingcobra.bft.internal.replica.FoundingProof;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.Inbox;
@@ -251,7 +252,8 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
             }
             return;
         }
-        replica.budgets().charge(route.key(), payload.size(), isForThread ? 0 : 1, RunningReplica.nowMicros());
+        int signatures = kind == FrameKind.HISTORY ? FoundingProof.signaturesMax(genesis()) : 1;
+        replica.budgets().charge(route.key(), payload.size(), isForThread ? 0 : signatures, RunningReplica.nowMicros());
         try {
             if (!isForThread) {
                 handle(replicaId, kind, limited(kind, payload));

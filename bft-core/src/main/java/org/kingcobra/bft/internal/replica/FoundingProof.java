@@ -39,6 +39,11 @@ public record FoundingProof(Certificate decision, ByteString tokens) {
                 && decision.isValid(founders(genesis, signatures), SignedKind.ACCEPT);
     }
 
+    /** The most signatures that {@link #isValid} verifies: Q tokens, and a vote of each founder. */
+    public static int signaturesMax(Genesis genesis) {
+        return genesis.size().quorum() + genesis.size().n();
+    }
+
     /** The token with which a replica took part; empty if it was not among the first Q. */
     public Optional<ByteString> token(int replica) {
         return Optional.ofNullable(split(tokens).get(replica));

@@ -309,6 +309,16 @@ class StartupTest {
     }
 
     @Test
+    void aProofCostsNoMoreSignatureChecksThanItsSenderIsChargedFor() {
+        List<ByteString> checked = new ArrayList<>();
+        assertTrue(signed(OLD.tokens(), 0, 1, 2, 3).isValid(FOUR, (signer, digest, signature) -> {
+            checked.add(signature);
+            return Ed25519.fastest().verify(signer, digest, signature);
+        }));
+        assertTrue(checked.size() <= FoundingProof.signaturesMax(FOUR), () -> checked.size() + " checks");
+    }
+
+    @Test
     void aProofWithoutTheSignaturesOfAQuorumIsRefused() {
         Start start = Start.onADamagedFolder().waits().proves(0, signed(OLD.tokens(), 0));
 
