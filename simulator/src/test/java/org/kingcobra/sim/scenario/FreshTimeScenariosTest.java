@@ -15,7 +15,7 @@ import org.kingcobra.sim.report.SimReport;
 /** Outages of 3 s, where the age limit of agreed time is 0.5 s. The invariant I16 judges each command. */
 class FreshTimeScenariosTest {
     private static final String GROUP =
-            "v2:4:1:counter:4.8.16.1048576.1024.100000.50000.500000:" + "4.12.1.1500000:5000000:within.clock20000:";
+            "v2:4:1:counter:4.8.16.1048576.1024.100000.50000.500000:" + "4.8.1.1500000:5000000:within.clock20000:";
 
     private static void holds(String faults) {
         for (int seed = 0; seed < TestCluster.seeds(10); seed++) {
