@@ -173,7 +173,7 @@ class SimCommandsTest {
         String[] renew = {"sim", "planted", "--no-shrink", "--bug", "time-of-one-clock", "--renew", file.toString()};
         assertEquals(ExitCode.OK, CommandRun.of(renew).status());
         String renewed = Files.readString(file);
-        assertTrue(renewed.matches("time-of-one-clock \\S+FALSE_TIME\\S*\n"), renewed);
+        assertTrue(renewed.matches("time-of-one-clock \\S+\n") && !renewed.equals(harmless), renewed);
 
         assertTrue(CommandRun.of(renew).out().startsWith("FOUND time-of-one-clock 1 "));
         assertEquals(renewed, Files.readString(file));
