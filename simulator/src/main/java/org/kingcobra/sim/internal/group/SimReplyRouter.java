@@ -14,7 +14,6 @@ import org.kingcobra.bft.internal.replica.ReplyRouter;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** Signs a simulated replica's replies and events, and sends them to their clients and subscribers. */
@@ -81,7 +80,7 @@ final class SimReplyRouter implements ReplyRouter.Out {
 
     /** A read whose answer goes back over the link that brought it. */
     PendingReads.ReadRequest answerable(int from, SimMessage.Read read) {
-        ClientId link = new ClientId(Digest.hasher().add(from).digest().bytes());
+        ClientId link = group.identities().client(from - group.replicaCount()).id();
         return new PendingReads.ReadRequest(link, read.minimum(), read.operation(), answer -> {
             if (!group.replica(replicaId).isCrashed()) {
                 group.replica(replicaId).answersRead(answer.mark());
