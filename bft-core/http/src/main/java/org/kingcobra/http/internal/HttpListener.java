@@ -89,7 +89,7 @@ public final class HttpListener implements AutoCloseable {
         }
     }
 
-    /** What a connection is used for. Only an authorized request makes it a call or a stream. */
+    /** The use of a connection. Only an authorized request makes it a call or a stream. */
     private enum Use {
         IDLE,
         PROBE,
