@@ -115,7 +115,9 @@ public final class PassedTests {
 
         public Filter() {
             String only = System.getProperty("kingcobra.only.module");
-            isOtherModule = only != null && !Path.of(only).equals(Path.of("").toAbsolutePath());
+            Path here = Path.of("").toAbsolutePath();
+            // Maven also applies this filter in its own process, in the root folder, where it lists the test classes.
+            isOtherModule = only != null && !Path.of(only).equals(here) && !Files.isDirectory(here.resolve(".mvn"));
             folder("kingcobra.passed.omit").filter(Files::isDirectory).ifPresent(this::read);
         }
 
