@@ -85,8 +85,7 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
                 .forEach((replicaId, reason) -> replicas.get(replicaId).distrustFiles(reason));
         boolean isStarted = false;
         try {
-            replicas.forEach(RunningReplica::start);
-            replicas.forEach(RunningReplica::awaitReplay);
+            RunningReplica.startAll(replicas);
             EmbeddedGroup group = new EmbeddedGroup(genesis, direct, links, factory, options);
             group.open();
             isStarted = true;

@@ -31,6 +31,11 @@ final class AnswerLog {
         return !earlier.isEmpty();
     }
 
+    /** The highest sequence that an earlier run has answered and this run has not, or 0. */
+    long lastUnreplayed() {
+        return earlier.isEmpty() ? 0 : earlier.lastKey();
+    }
+
     /** The group's state has replaced this replica's, so its earlier answers bind it no longer. */
     void restored() {
         earlier.clear();

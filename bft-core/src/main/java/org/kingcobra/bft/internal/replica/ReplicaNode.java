@@ -395,6 +395,11 @@ public final class ReplicaNode {
         return barrier.isStarting() && !barrier.isStuck() && answers.hasUnreplayed();
     }
 
+    /** The highest sequence that this replica has executed, in this run or in an earlier one. */
+    public long lastAnswered() {
+        return Math.max(executor.sequence(), answers.lastUnreplayed());
+    }
+
     /** Whether the group has its services, and has recorded which versions this replica can run. */
     public boolean isAnnounced() {
         return announcing.isRecorded() && executor.hasServices();

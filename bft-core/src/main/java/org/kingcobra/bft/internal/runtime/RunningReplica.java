@@ -9,11 +9,14 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +136,30 @@ public final class RunningReplica implements ReplicaHandle {
 
     /** Starts the replica's thread: for the first time, or again after a stop. */
     public synchronized void start() {
+        boot().start();
+    }
+
+    /**
+     * Starts replicas that have the same mounts, and waits for their replays. Those that have answered the most batches go first.
+     * Otherwise a lagging replica would sign new answers with code that the logs of the others refuse.
+     *
+     * @throws GroupStartException if the services do not fit a log. The caller must then close all replicas
+     */
+    public static void startAll(List<RunningReplica> replicas) {
+        SortedMap<Long, List<RunningReplica>> byLastAnswered = new TreeMap<>(Comparator.reverseOrder());
+        for (RunningReplica replica : replicas) {
+            byLastAnswered
+                    .computeIfAbsent(replica.boot().inspect(ReplicaNode::lastAnswered), sequence -> new ArrayList<>())
+                    .add(replica);
+        }
+        for (List<RunningReplica> level : byLastAnswered.values()) {
+            level.forEach(replica -> replica.loop().start());
+            level.forEach(RunningReplica::awaitReplay);
+        }
+    }
+
+    /** Reads the replica's files. Inputs wait in the inbox until the loop starts. */
+    private synchronized Loop boot() {
         Loop previous = loop;
         checkState(previous == null || !previous.isAlive(), "expected replica %s to have stopped", replicaId);
         end(); // The disk is free once the previous thread has ended.
@@ -140,7 +167,7 @@ public final class RunningReplica implements ReplicaHandle {
         Loop next = new Loop(setup);
         loop = next;
         stopReason = "";
-        next.start();
+        return next;
     }
 
     /**
@@ -487,6 +514,9 @@ public final class RunningReplica implements ReplicaHandle {
         /** Closes the log, and ends the thread. */
         void close() {
             isClosing = true;
+            if (isAlive && thread.getState() == Thread.State.NEW) {
+                node.stop();
+            }
             end();
         }
 

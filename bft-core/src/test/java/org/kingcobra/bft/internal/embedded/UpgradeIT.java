@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -210,6 +211,27 @@ class UpgradeIT {
         }));
         Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
         assertRefused("answer batch " + batch[0] + " differently", () -> run(client -> {}, changed));
+        run(client -> assertEquals("2", client.execute("add").text()), OLD);
+    }
+
+    /** One replica has logged a decision and not executed it, so its own log cannot refuse the changed code. */
+    @ParameterizedTest
+    @EnumSource(names = {"DURABLE", "ASYNC"})
+    void aRefusedStartLeavesNoAnswerInTheLogOfALaggingReplica(Durability mode) {
+        durability = mode;
+        AtomicInteger executions = new AtomicInteger();
+        Mount failingAtFirst = new Mount(Shop.TAG, "shop", space -> {
+            var shop = Shop.adding(space, 1);
+            return (command, context) -> {
+                if (executions.getAndIncrement() == 0) {
+                    throw new NoClassDefFoundError("org/example/Fees");
+                }
+                return shop.apply(command, context);
+            };
+        });
+        run(client -> add(client, 1), failingAtFirst);
+        Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
+        assertRefused("differently", () -> run(client -> {}, changed));
         run(client -> assertEquals("2", client.execute("add").text()), OLD);
     }
 }
