@@ -78,6 +78,8 @@ public enum CoreStatus implements Status {
     UNKNOWN_REQUEST(41),
     /** The client would hold more of a typed service's capacity than would be left for all others. */
     STORAGE_QUOTA_EXHAUSTED(42),
+    /** The request needs an index that the group is still building after an upgrade: ask again later. */
+    INDEX_NOT_READY(43),
     /**
      * The client's records are neither an older nor a newer version of the group's, so the request was not executed. The
      * result has the group's types, and a typed call names the difference.

@@ -9,9 +9,9 @@ import org.kingcobra.bft.schema.RecordCodec;
 /**
  * One thing that a typed service declares, for tools that print schemas or draw requests.
  *
- * @param name of the type, or of the map or cell
+ * @param name of the type, or of the map, cell or index
  * @param since the first version that has it
- * @param type a request's, event's or timer's own type, a map's keys, or a cell's value
+ * @param type a request's, event's or timer's own type, the keys of a map or an index, or a cell's value
  * @param result a request's answer, or a map's values
  */
 public record Declaration(Kind kind, String name, int since, RecordCodec<?> type, Optional<RecordCodec<?>> result) {
@@ -22,7 +22,8 @@ public record Declaration(Kind kind, String name, int since, RecordCodec<?> type
         TIMER,
         EVENT,
         MAP,
-        CELL
+        CELL,
+        INDEX
     }
 
     /** Names the declaration in messages. Commands and queries share one namespace. */

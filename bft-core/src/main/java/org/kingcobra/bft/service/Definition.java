@@ -3,11 +3,13 @@ package org.kingcobra.bft.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.Message;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
@@ -86,7 +88,7 @@ public final class Definition {
     public <K, V> ServiceMap<K, V> map(String name, Class<K> keys, Class<V> values) {
         RecordCodec<K> keyCodec = RecordCodec.of(keys);
         RecordCodec<V> valueCodec = RecordCodec.of(values);
-        declareState(new Declaration(Kind.MAP, name, since, keyCodec, Optional.of(valueCodec)));
+        service.state().declare(new Declaration(Kind.MAP, name, since, keyCodec, Optional.of(valueCodec)));
         ServiceMap<K, V> map = new ServiceMap<>(service.state(), name, since, keyCodec, valueCodec);
         service.state().list(map::listed);
         return map;
@@ -115,18 +117,32 @@ public final class Definition {
     /** One value. */
     public <V> ServiceCell<V> cell(String name, Class<V> type, V initial) {
         RecordCodec<V> codec = RecordCodec.of(type);
-        declareState(new Declaration(Kind.CELL, name, since, codec, Optional.empty()));
+        service.state().declare(new Declaration(Kind.CELL, name, since, codec, Optional.empty()));
         ServiceCell<V> cell = new ServiceCell<>(service.state(), name, since, codec, initial);
         service.state().list(() -> Stream.of(new StateEntry(name, Optional.empty(), cell.get())));
         return cell;
     }
 
-    private void declareState(Declaration declaration) {
-        checkArgument(
-                declaration.name().matches("[A-Za-z][A-Za-z0-9._-]*"),
-                "expected a name of letters, digits, '.', '_' and '-', got '%s'",
-                declaration.name());
-        service.declare(declaration);
+    /**
+     * As {@link ServiceMap#index}, for an index that this version adds to an older map. The group builds it in bounded steps
+     * once the version is in force. The map stays in use meanwhile, but the index is not {@link ServiceIndex#isReady ready}.
+     */
+    public <I, K, V> ServiceIndex<I, K, V> index(
+            ServiceMap<K, V> map, String name, Class<I> indexKeys, Function<? super V, ? extends I> function) {
+        return map.addIndex(name, since, indexKeys, function);
+    }
+
+    /**
+     * Converts each value that an earlier version has written. From the first batch of this version on, every read returns the
+     * converted value, and no value is converted twice. The group rewrites the entries in bounded steps, while the service answers.
+     *
+     * @param migration must depend on the value alone. If it throws, each read of that entry fails, and the rewriting waits there
+     * @param changed the older indexes whose keys it changes. They are not {@link ServiceIndex#isReady ready} until the end
+     * @throws IllegalArgumentException unless the map is older than this version, and has no other migration in it
+     */
+    public <V> void migrate(ServiceMap<?, V> map, UnaryOperator<V> migration, ServiceIndex<?, ?, ?>... changed) {
+        service.state().checkDefining();
+        map.addMigration(since, migration, List.of(changed));
     }
 
     /** Handles a command, and returns its answer. */
@@ -215,7 +231,7 @@ public final class Definition {
      */
     public void capacity(long bytes) {
         checkArgument(bytes > 0, "expected a capacity of at least 1 byte, got %s", bytes);
-        service.checkDefining();
+        service.state().checkDefining();
         service.state().quota().setCapacity(since, setting("capacity", bytes));
     }
 
@@ -229,7 +245,7 @@ public final class Definition {
      * @throws IllegalArgumentException if this version has another value under the name already
      */
     public <V> V setting(String name, V value) {
-        service.checkDefining();
+        service.state().checkDefining();
         service.state().settings().set(name, since, value);
         return value;
     }

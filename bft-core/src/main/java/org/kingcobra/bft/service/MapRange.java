@@ -1,38 +1,41 @@
 package org.kingcobra.bft.service;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.typed.SortKey;
-import org.kingcobra.bft.service.ServiceMap.Stored;
 
 /**
- * The entries of a {@link ServiceMap} between two keys. It is a live view, and the map may change while it is read. Each entry
- * that is read counts as work, so a command or query can read about 60,000. Streams are lazy: {@code limit} bounds the work.
+ * The entries of a {@link ServiceMap} or a {@link ServiceIndex} between two keys. It is a live view, and the map may change
+ * while it is read. Each entry that is read counts as work, so a command or query can read about 60,000, or half as many through
+ * an index. Streams are lazy: {@code limit} bounds the work.
  */
-public abstract sealed class MapRange<K, V> permits ServiceMap, MapRange.Part {
-    private static final int ENTRY_STEPS = 32;
+public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, MapRange.Part {
+    static final int ENTRY_STEPS = 32;
 
     /** Inclusive; null for no bound. */
-    private final @Nullable SortKey<K> lower;
+    private final @Nullable SortKey<?> lower;
     /** Exclusive; null for no bound. */
-    private final @Nullable SortKey<K> upper;
+    private final @Nullable SortKey<?> upper;
 
     private final boolean isReversed;
 
-    MapRange(@Nullable SortKey<K> lower, @Nullable SortKey<K> upper, boolean isReversed) {
+    MapRange(@Nullable SortKey<?> lower, @Nullable SortKey<?> upper, boolean isReversed) {
         this.lower = lower;
         this.upper = upper;
         this.isReversed = isReversed;
     }
 
-    abstract ServiceMap<K, V> map();
+    abstract Source<?, ?, K, V> source();
 
     /**
      * The entries whose key is a record that begins with these values. For the key {@code Line(String order, int number)},
@@ -41,46 +44,46 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, MapRange.Part {
      * @throws IllegalArgumentException if the key has no such fields
      */
     public MapRange<K, V> withPrefix(Object... firstFields) {
-        SortKey<K> prefix = map().keyCodec().prefix(Arrays.asList(firstFields));
+        SortKey<?> prefix = source().prefixOf(Arrays.asList(firstFields));
         return within(prefix, prefix.afterPrefix().orElse(null));
     }
 
     /** The entries with this key or a greater one. */
     public MapRange<K, V> from(K key) {
-        return within(map().sortKey(key), null);
+        return within(source().boundOf(key), null);
     }
 
     /** The entries with a greater key. */
     public MapRange<K, V> after(K key) {
-        return within(map().sortKey(key).next(), null);
+        return within(source().boundOf(key).next(), null);
     }
 
     /** The entries with a smaller key. */
     public MapRange<K, V> before(K key) {
-        return within(null, map().sortKey(key));
+        return within(null, source().boundOf(key));
     }
 
     /** The entries with this key or a smaller one. */
     public MapRange<K, V> upTo(K key) {
-        return within(null, map().sortKey(key).next());
+        return within(null, source().boundOf(key).next());
     }
 
     /** The same entries in the opposite order. */
     public MapRange<K, V> reversed() {
-        return new Part<>(map(), lower, upper, !isReversed);
+        return new Part<>(source(), lower, upper, !isReversed);
     }
 
-    private MapRange<K, V> within(@Nullable SortKey<K> from, @Nullable SortKey<K> before) {
+    private MapRange<K, V> within(@Nullable SortKey<?> from, @Nullable SortKey<?> before) {
         return new Part<>(
-                map(),
-                from == null || (lower != null && lower.compareTo(from) > 0) ? lower : from,
-                before == null || (upper != null && upper.compareTo(before) < 0) ? upper : before,
+                source(),
+                from == null || (lower != null && from.isBefore(lower)) ? lower : from,
+                before == null || (upper != null && upper.isBefore(before)) ? upper : before,
                 isReversed);
     }
 
     /** The entries in the order of this range, as a lazy stream. */
     public Stream<Map.Entry<K, V>> entries() {
-        return Streams.stream(new Cursor());
+        return Streams.stream(new Cursor<>(source()));
     }
 
     /** The keys in the order of this range, as a lazy stream. */
@@ -109,53 +112,74 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, MapRange.Part {
 
     /** The number of entries. It reads them all. */
     public int size() {
-        return Iterators.size(new Cursor());
+        return Iterators.size(new Cursor<>(source()));
     }
 
     /** Removes these entries. One command can remove about 8,000. */
     public void clear() {
-        new Cursor().forEachRemaining(entry -> map().remove(entry.getKey()));
+        new Cursor<>(source()).removeAll();
     }
 
     /** Looks up each entry from the last key, so changes of the map cannot disturb it. */
-    private final class Cursor extends AbstractIterator<Map.Entry<K, V>> {
-        private @Nullable SortKey<K> last;
+    private final class Cursor<S, T> extends AbstractIterator<Map.Entry<K, V>> {
+        private final Source<S, T, K, V> source;
+        private @Nullable SortKey<S> last;
+
+        Cursor(Source<S, T, K, V> source) {
+            this.source = source;
+        }
 
         @Override
         protected Map.@Nullable Entry<K, V> computeNext() {
-            Map.Entry<SortKey<K>, Stored<V>> next = lookUp(map().view());
+            Map.Entry<SortKey<S>, T> next = lookUp(source.sorted());
             if (next == null
-                    || (lower != null && next.getKey().compareTo(lower) < 0)
-                    || (upper != null && next.getKey().compareTo(upper) >= 0)) {
+                    || (lower != null && next.getKey().isBefore(lower))
+                    || (upper != null && !next.getKey().isBefore(upper))) {
                 return endOfData();
             }
-            map().work().spend(ENTRY_STEPS);
             last = next.getKey();
-            return Map.entry(last.key(), next.getValue().value());
+            return source.read(last.key(), next.getValue());
         }
 
-        private Map.@Nullable Entry<SortKey<K>, Stored<V>> lookUp(NavigableMap<SortKey<K>, Stored<V>> all) {
-            if (isReversed) {
-                SortKey<K> bound = last == null ? upper : last;
-                return bound == null ? all.lastEntry() : all.lowerEntry(bound);
-            } else if (last != null) {
-                return all.higherEntry(last);
+        private Map.@Nullable Entry<SortKey<S>, T> lookUp(NavigableMap<SortKey<S>, T> all) {
+            if (last != null) {
+                return isReversed ? all.lowerEntry(last) : all.higherEntry(last);
+            } else if (isReversed) {
+                return upper == null ? all.lastEntry() : all.lowerEntry(upper.asBound());
             }
-            return lower == null ? all.firstEntry() : all.ceilingEntry(lower);
+            return lower == null ? all.firstEntry() : all.ceilingEntry(lower.asBound());
+        }
+
+        void removeAll() {
+            forEachRemaining(entry -> source.remove(requireNonNull(last).key()));
         }
     }
 
-    static final class Part<K, V> extends MapRange<K, V> {
-        private final ServiceMap<K, V> map;
+    /** The stored keys S and values T of a map or an index, which a range presents as K and V. */
+    interface Source<S, T, K, V> {
+        NavigableMap<SortKey<S>, T> sorted();
 
-        Part(ServiceMap<K, V> map, @Nullable SortKey<K> lower, @Nullable SortKey<K> upper, boolean isReversed) {
+        SortKey<?> boundOf(K key);
+
+        SortKey<?> prefixOf(List<?> firstFields);
+
+        /** Presents an entry, and counts the work. */
+        Map.Entry<K, V> read(S key, T value);
+
+        void remove(S key);
+    }
+
+    static final class Part<K, V> extends MapRange<K, V> {
+        private final Source<?, ?, K, V> source;
+
+        Part(Source<?, ?, K, V> source, @Nullable SortKey<?> lower, @Nullable SortKey<?> upper, boolean isReversed) {
             super(lower, upper, isReversed);
-            this.map = map;
+            this.source = source;
         }
 
         @Override
-        ServiceMap<K, V> map() {
-            return map;
+        Source<?, ?, K, V> source() {
+            return source;
         }
     }
 }

@@ -1,10 +1,15 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -19,10 +24,13 @@ final class ServiceState {
     private final StorageQuota quota;
     private final ServiceSettings settings = new ServiceSettings();
     private final List<Supplier<Stream<StateEntry>>> collections = new ArrayList<>();
+    private final SortedMap<String, Backfill<?, ?>> backfills = new TreeMap<>();
+    private final Consumer<Declaration> declarations;
     private boolean isDefining = true;
     private boolean isReadOnly;
 
-    ServiceState(StateSpace space) {
+    ServiceState(StateSpace space, Consumer<Declaration> declarations) {
+        this.declarations = declarations;
         this.space = space;
         this.quota = new StorageQuota(space);
     }
@@ -48,6 +56,28 @@ final class ServiceState {
         return collections.stream().flatMap(Supplier::get);
     }
 
+    void add(String map, Backfill<?, ?> backfill) {
+        backfills.put(map, backfill);
+    }
+
+    /** The backfills by the names of their maps, because releases may declare them in different orders. */
+    Collection<Backfill<?, ?>> backfills() {
+        return backfills.values();
+    }
+
+    /** Declares a map, a cell or an index. */
+    void declare(Declaration declaration) {
+        checkArgument(
+                declaration.name().matches("[A-Za-z][A-Za-z0-9._-]*"),
+                "expected a name of letters, digits, '.', '_' and '-', got '%s'",
+                declaration.name());
+        declarations.accept(declaration);
+    }
+
+    void checkDefining() {
+        checkState(isDefining, "expected every declaration in the service's constructor, not in a handler");
+    }
+
     boolean isDefining() {
         return isDefining;
     }
@@ -67,7 +97,8 @@ final class ServiceState {
 
     /** Whether a write to a collection takes effect: it does not before the collection's version. */
     boolean admitsWrite(String collection, int since) {
-        checkState(!isReadOnly, "a query has tried to change %s: make it a Command", collection);
+        checkState(
+                !isReadOnly, "a query, an index or a migration has tried to change %s: make it a Command", collection);
         return versionFor(since) >= since;
     }
 

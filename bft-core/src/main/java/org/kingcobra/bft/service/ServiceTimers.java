@@ -95,13 +95,18 @@ final class ServiceTimers {
                 cause,
                 () -> "the timer " + service.timerValue(timer.name(), timer.body()),
                 own -> service.runTimer(timer.name(), timer.body(), cause, own));
-        if (reply.is(CoreStatus.SERVICE_FAILED)) {
+        if (reply.is(CoreStatus.SERVICE_FAILED) || reply.is(CoreStatus.INDEX_NOT_READY)) {
             int doublings = Math.min(timer.failures(), RETRY_DOUBLINGS_MAX);
-            long dueMicros = reading.agreedTimeMicros() + (FIRST_RETRY_MICROS << doublings);
+            long dueMicros = reading.agreedTimeMicros() + retryMicros(doublings);
             postponed.put(id.number(), dueMicros);
             pending.put(
                     new TimerId(dueMicros, id.number()),
                     new Pending(timer.client(), timer.name(), timer.body(), doublings + 1));
         }
+    }
+
+    /** The delay after a failure that follows this many others. */
+    static long retryMicros(int failures) {
+        return FIRST_RETRY_MICROS << Math.min(failures, RETRY_DOUBLINGS_MAX);
     }
 }

@@ -55,6 +55,9 @@ final class TypedService implements Dispatcher {
     /** One clock reading begins no further timer after this much work, and likewise no further lapse. */
     private static final long DUE_STEPS_MAX = 1 << 21;
 
+    /** The same for all backfills of the service. No deadline depends on them, so they leave more time to commands. */
+    private static final long BACKFILL_STEPS_MAX = 1 << 19;
+
     private record Listener(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {}
 
     private record TemporaryRefusal(Enum<?> reason, int since) {}
@@ -81,7 +84,7 @@ final class TypedService implements Dispatcher {
     private @Nullable EventLog eventLog;
 
     TypedService(StateSpace space, Function<Definition, ?> factory) {
-        state = new ServiceState(space);
+        state = new ServiceState(space, this::declare);
         timers = new ServiceTimers(this, state);
         lastId = space.cell("$id", Codec.LONG, 0L);
         implementation = requireNonNull(
@@ -92,12 +95,8 @@ final class TypedService implements Dispatcher {
         state.endDefinition();
     }
 
-    void checkDefining() {
-        checkState(state.isDefining(), "expected every declaration in the service's constructor, not in a handler");
-    }
-
     void hasVersion(int version) {
-        checkDefining();
+        state.checkDefining();
         newestVersion = Math.max(newestVersion, version);
     }
 
@@ -119,7 +118,7 @@ final class TypedService implements Dispatcher {
     }
 
     void listen(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {
-        checkDefining();
+        state.checkDefining();
         listeners.add(new Listener(type, since, consumer));
     }
 
@@ -136,7 +135,7 @@ final class TypedService implements Dispatcher {
 
     /** The query is the library's own, so it is not among the {@link #declarations()} and not in the described schema. */
     void retainEvents(int since, long events, long bytes) {
-        checkDefining();
+        state.checkDefining();
         hasVersion(since);
         EventLog log = eventLog == null ? new EventLog(state) : eventLog;
         eventLog = log;
@@ -395,9 +394,11 @@ final class TypedService implements Dispatcher {
     @Override
     public void onTime(Ordered cause, Context context) {
         untyped.onTime(cause, context);
-        timers.fire(cause, context, budget());
-        BooleanSupplier hasBudget = budget();
+        timers.fire(cause, context, budget(DUE_STEPS_MAX));
+        BooleanSupplier hasBudget = budget(DUE_STEPS_MAX);
         leasedMaps.forEach(map -> lapse(map, cause, context, hasBudget));
+        BooleanSupplier mayBackfill = budget(BACKFILL_STEPS_MAX);
+        state.backfills().forEach(backfill -> backfill.advance(cause, context, mayBackfill));
     }
 
     @Override
@@ -406,12 +407,15 @@ final class TypedService implements Dispatcher {
         for (LeasedMap<?, ?> map : leasedMaps) {
             dueMicros = Math.min(dueMicros, map.nextLapseMicros());
         }
+        for (Backfill<?, ?> backfill : state.backfills()) {
+            dueMicros = Math.min(dueMicros, backfill.nextDueMicros());
+        }
         return dueMicros;
     }
 
-    private BooleanSupplier budget() {
+    private BooleanSupplier budget(long steps) {
         long stepsBefore = work().stepsLeft();
-        return () -> stepsBefore - work().stepsLeft() < DUE_STEPS_MAX;
+        return () -> stepsBefore - work().stepsLeft() < steps;
     }
 
     /** An entry whose listener refuses or throws stays, and counts as used. So it does not block the others. */

@@ -48,7 +48,7 @@ final class HttpProblem extends Exception {
             return HttpResponseStatus.OK;
         } else if (reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
             return HttpResponseStatus.UNPROCESSABLE_ENTITY;
-        } else if (reply.is(IdempotencyStatus.NO_ROOM_FOR_IDS)) {
+        } else if (reply.is(IdempotencyStatus.NO_ROOM_FOR_IDS) || reply.is(CoreStatus.INDEX_NOT_READY)) {
             return HttpResponseStatus.SERVICE_UNAVAILABLE;
         } else if (reply.is(CoreStatus.CLIENT_NOT_PERMITTED)) {
             return HttpResponseStatus.FORBIDDEN;

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.typed;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.primitives.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +39,21 @@ public final class SortKey<K> implements Comparable<SortKey<K>> {
         return requireNonNull(key);
     }
 
-    /** The first bound after this key. */
+    /** A bound after this key and all that it is {@link #followedBy}, and before every greater key. */
     public SortKey<K> next() {
-        return new SortKey<>(Arrays.copyOf(bytes, bytes.length + 1), null);
+        byte[] next = Arrays.copyOf(bytes, bytes.length + 1);
+        next[bytes.length] = 1;
+        return new SortKey<>(next, null);
+    }
+
+    /** A key that sorts by this one, and then by the second. It stands for the pair, or is a bound if that is null. */
+    public <P> SortKey<P> followedBy(SortKey<?> second, @Nullable P pair) {
+        return new SortKey<>(Bytes.concat(bytes, new byte[1], second.bytes), pair);
+    }
+
+    /** The same position among keys of another type. */
+    public <B> SortKey<B> asBound() {
+        return new SortKey<>(bytes, null);
     }
 
     /** The first bound after all keys that begin with this prefix; empty if no key can follow them. */
@@ -55,8 +68,16 @@ public final class SortKey<K> implements Comparable<SortKey<K>> {
         return Optional.empty();
     }
 
+    public boolean isBefore(SortKey<?> other) {
+        return compareBytes(other) < 0;
+    }
+
     @Override
     public int compareTo(SortKey<K> other) {
+        return compareBytes(other);
+    }
+
+    private int compareBytes(SortKey<?> other) {
         if (high != other.high) {
             return Long.compareUnsigned(high, other.high);
         }
