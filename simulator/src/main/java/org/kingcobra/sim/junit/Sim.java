@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Mount;
@@ -46,6 +47,7 @@ public final class Sim {
     private final Set<Mark> expected = EnumSet.noneOf(Mark.class);
     private Optional<Workload> workload = Optional.empty();
     private final List<Class<? extends Throwable>> exceptions = new ArrayList<>();
+    private final List<Consumer<ServiceSim<?>>> serviceOptions = new ArrayList<>();
     private Optional<ServiceSim<?>> service = Optional.empty();
     private Optional<Size> size = Optional.empty();
     private Optional<FaultPlan> plan = Optional.empty();
@@ -73,7 +75,7 @@ public final class Sim {
 
     private <S> ServiceSim<S> service(ServiceSim<S> test) {
         workload(test.workload());
-        exceptions.forEach(test::expectingException);
+        serviceOptions.forEach(option -> option.accept(test));
         service = Optional.of(test);
         return test;
     }
@@ -150,7 +152,20 @@ public final class Sim {
     /** An exception of this class in a service does not fail the test. */
     public Sim expectingException(Class<? extends Throwable> exception) {
         exceptions.add(exception);
-        service.ifPresent(test -> test.expectingException(exception));
+        return configureService(test -> test.expectingException(exception));
+    }
+
+    /** As {@link ServiceSim#values}: drawn requests take these values wherever they need this type. */
+    @SafeVarargs
+    @SuppressWarnings("varargs") // The service's test only reads them.
+    public final <T> Sim values(Class<T> type, T first, T... others) {
+        return configureService(test -> test.values(type, first, others));
+    }
+
+    /** The test may name its service before or after an option. */
+    private Sim configureService(Consumer<ServiceSim<?>> option) {
+        serviceOptions.add(option);
+        service.ifPresent(option);
         return this;
     }
 

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.primitives.Primitives;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -20,10 +21,17 @@ public final class Draw {
     private final int client;
     private final ServiceView group;
     private final List<RecordCodec<?>> requests;
+    private final Map<Class<?>, List<?>> listed;
     private final List<Object> answers = new ArrayList<>();
     private int number;
 
-    Draw(RandomStream random, int client, ServiceView group, List<RecordCodec<?>> requests) {
+    Draw(
+            RandomStream random,
+            int client,
+            ServiceView group,
+            List<RecordCodec<?>> requests,
+            Map<Class<?>, List<?>> listed) {
+        this.listed = listed;
         this.random = random;
         this.client = client;
         this.group = group;
@@ -85,7 +93,8 @@ public final class Draw {
 
     /**
      * A value of a type that {@link RecordCodec} lists. Its parts come from small domains and from earlier answers, so that
-     * requests meet: texts are {@code a}, {@code b} or {@code c}, and most numbers are 1 to 5.
+     * requests meet: texts are {@code a}, {@code b} or {@code c}, and most numbers are 1 to 5. {@link ServiceSim#values} replaces
+     * the domain of a type.
      *
      * @throws IllegalArgumentException if a constructor refuses all such values
      */
@@ -104,7 +113,7 @@ public final class Draw {
     }
 
     private Object any(RecordCodec<?> codec) {
-        return new SmallValues(random, clients(), nowMicros(), answers).draw(codec.shape());
+        return new SmallValues(random, clients(), nowMicros(), answers, listed).draw(codec.shape());
     }
 
     void count() {

@@ -3,9 +3,13 @@ package org.kingcobra.sim.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Primitives;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -42,6 +46,7 @@ public final class ServiceSim<S> {
     private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> atEnd = new ArrayList<>();
     private final List<Class<? extends Throwable>> expected = new ArrayList<>();
+    private final Map<Class<?>, List<?>> listedValues = new LinkedHashMap<>();
     private Optional<Mount> earlier = Optional.empty();
     private long idleMicros;
     private @Nullable RecordText text;
@@ -88,6 +93,17 @@ public final class ServiceSim<S> {
     public ServiceSim<S> with(Mount... mounts) {
         others.addAll(List.of(mounts));
         text = null;
+        return this;
+    }
+
+    /**
+     * {@link Draw#any} and {@link Draw#anyRequest} take these values wherever they need this type, beside those of earlier
+     * answers. Use it for a type whose constructor refuses small values, such as an amount with its currency.
+     */
+    @SafeVarargs
+    @SuppressWarnings("varargs") // The list only reads them.
+    public final <T> ServiceSim<S> values(Class<T> valueType, T first, T... others) {
+        listedValues.put(Primitives.wrap(valueType), List.copyOf(Lists.asList(first, others)));
         return this;
     }
 
@@ -175,6 +191,10 @@ public final class ServiceSim<S> {
                 .add(earlier.orElse(mount))
                 .addAll(others)
                 .build();
+    }
+
+    Map<Class<?>, List<?>> listedValues() {
+        return listedValues;
     }
 
     Object generate(Draw draw) {

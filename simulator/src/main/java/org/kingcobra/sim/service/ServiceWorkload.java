@@ -168,7 +168,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
             if (client == drawn.clients()) {
                 return new Operator(setUp, oracle);
             }
-            Draw draw = new Draw(random, client, oracle, test.text().requestsOf(test.mount()));
+            Draw draw = new Draw(random, client, oracle, test.text().requestsOf(test.mount()), test.listedValues());
             draws.put(client, draw);
             return new DrawingClient(draw);
         }

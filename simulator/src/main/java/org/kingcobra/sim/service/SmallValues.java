@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -47,10 +48,17 @@ final class SmallValues {
     private final RandomStream random;
     private final List<ClientId> clients;
     private final long nowMicros;
+    private final Map<Class<?>, List<?>> listed;
     private final List<Part> seen = new ArrayList<>();
     private int refusals;
 
-    SmallValues(RandomStream random, List<ClientId> clients, long nowMicros, List<Object> answers) {
+    SmallValues(
+            RandomStream random,
+            List<ClientId> clients,
+            long nowMicros,
+            List<Object> answers,
+            Map<Class<?>, List<?>> listed) {
+        this.listed = listed;
         this.random = random;
         this.clients = clients;
         this.nowMicros = nowMicros;
@@ -118,7 +126,10 @@ final class SmallValues {
 
     private Object fresh(Shape shape, int depth) {
         checkArgument(depth <= DEPTH_MAX, "expected a value that nests at most %s deep", DEPTH_MAX);
-        if (shape instanceof Scalar scalar) {
+        List<?> own = listed.get(classOf(shape));
+        if (own != null) {
+            return random.pick(own);
+        } else if (shape instanceof Scalar scalar) {
             return scalar(scalar);
         } else if (shape instanceof Converted converted) {
             return converted.fromScalar().apply(scalarOf(converted));
@@ -136,6 +147,30 @@ final class SmallValues {
             return message(generated.prototype().newBuilderForType(), depth);
         }
         return struct((Struct) shape, depth);
+    }
+
+    /** The class under which a test lists values. A list, an optional or a box has none, and draws its contents instead. */
+    private static Class<?> classOf(Shape shape) {
+        if (shape instanceof Scalar scalar) {
+            return switch (scalar) {
+                case BOOL -> Boolean.class;
+                case INT32 -> Integer.class;
+                case INT64 -> Long.class;
+                case FLOAT -> Float.class;
+                case DOUBLE -> Double.class;
+                case STRING -> String.class;
+                case BYTES -> ByteString.class;
+            };
+        } else if (shape instanceof Converted converted) {
+            return converted.type();
+        } else if (shape instanceof Enumeration enumeration) {
+            return enumeration.type();
+        } else if (shape instanceof Union union) {
+            return union.type();
+        } else if (shape instanceof Generated generated) {
+            return generated.prototype().getClass();
+        }
+        return shape instanceof Struct struct && !struct.isBox() ? struct.type() : Void.class;
     }
 
     private int count(int max, int depth) {
@@ -185,7 +220,7 @@ final class SmallValues {
             } catch (RuntimeException refused) {
                 if (++refusals > REFUSALS_MAX || tries == TRIES_PER_RECORD) {
                     throw new IllegalArgumentException(
-                            "found no small values that " + struct.name() + " accepts: make it in a generator",
+                            "found no small values that " + struct.name() + " accepts: list some with sim.values(...)",
                             refused);
                 }
             }
