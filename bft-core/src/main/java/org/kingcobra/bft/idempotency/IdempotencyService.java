@@ -50,6 +50,9 @@ public final class IdempotencyService {
     /** The service setting of {@code group.yaml} that names the retention in seconds. It may be missing. */
     public static final String RETENTION_SETTING = "requestIdSeconds";
 
+    /** The service setting that names the heap for all ids on each replica, in bytes. It may be missing. */
+    public static final String BUDGET_SETTING = "requestIdBytes";
+
     private static final Duration RETENTION_MAX = Duration.ofDays(3_650);
 
     /** The default budget is this part of a replica's heap. */
@@ -157,13 +160,15 @@ public final class IdempotencyService {
     }
 
     /**
-     * As {@link #mount()}, with the retention that a group's service settings name under {@value #RETENTION_SETTING}.
+     * As {@link #mount()}, with a group's service settings {@value #RETENTION_SETTING} and {@value #BUDGET_SETTING}.
      *
-     * @throws IllegalArgumentException if that is no valid number of seconds
+     * @throws IllegalArgumentException if one of them is no valid number
      */
     public static Mount mount(Map<String, String> settings) {
         String seconds = settings.get(RETENTION_SETTING);
-        return seconds == null ? mount() : mount(Duration.ofSeconds(Long.parseLong(seconds)));
+        Duration retention = seconds == null ? DEFAULT_RETENTION : Duration.ofSeconds(Long.parseLong(seconds));
+        String bytes = settings.get(BUDGET_SETTING);
+        return bytes == null ? mount(retention) : mount(retention, Long.parseLong(bytes));
     }
 
     private static Mount mount(Duration retention, OptionalLong budgetBytes) {

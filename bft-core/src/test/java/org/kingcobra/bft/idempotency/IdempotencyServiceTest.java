@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -263,5 +264,13 @@ class IdempotencyServiceTest {
                     group.execute(ALICE, NamedRequest.TAG, payload).statusName());
         }
         assertThrows(IllegalArgumentException.class, () -> IdempotencyService.mount(Duration.ZERO));
+    }
+
+    @Test
+    void aGroupsSettingsCanNameTheBudget() {
+        int expected = fill(ALICE);
+        group = ServiceHarness.with(
+                COUNTER, IdempotencyService.mount(Map.of(IdempotencyService.BUDGET_SETTING, "" + 2 * BUDGET_BYTES)));
+        assertEquals(2 * expected, fill(ALICE), 8);
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -82,7 +83,7 @@ public final class StandardServices {
      * @throws UsageException if a setting is missing, unknown or malformed
      */
     public static List<Mount> mounts(Map<String, String> settings) throws UsageException {
-        if (!settings.keySet().equals(Set.copyOf(SETTINGS))) {
+        if (!areStandard(settings)) {
             throw new UsageException(SafeText.line("the service settings in group.yaml are wrong: expected " + SETTINGS
                     + ", got " + settings.keySet()));
         }
@@ -115,10 +116,15 @@ public final class StandardServices {
         if (recorded.size() == 1) {
             return ledgerOf(group).map(List::of);
         }
-        return group.settings().keySet().equals(Set.copyOf(SETTINGS))
+        return areStandard(group.settings())
                 ? Optional.of(mounts(group.settings()))
                         .filter(mounts -> GroupRecord.ServiceRecord.of(mounts).containsAll(recorded))
                 : Optional.empty();
+    }
+
+    private static boolean areStandard(Map<String, String> settings) {
+        return Sets.difference(settings.keySet(), Set.of(IdempotencyService.BUDGET_SETTING))
+                .equals(Set.copyOf(SETTINGS));
     }
 
     /** The ledger of a stored group, if it has one. */
@@ -145,7 +151,11 @@ public final class StandardServices {
     }
 
     private static Mount requestIds(Map<String, String> settings) throws UsageException {
-        return setting(settings, REQUEST_ID_SECONDS, unused -> IdempotencyService.mount(settings));
+        Mount usual = setting(
+                settings, REQUEST_ID_SECONDS, seconds -> IdempotencyService.mount(Map.of(REQUEST_ID_SECONDS, seconds)));
+        return settings.containsKey(IdempotencyService.BUDGET_SETTING)
+                ? setting(settings, IdempotencyService.BUDGET_SETTING, unused -> IdempotencyService.mount(settings))
+                : usual;
     }
 
     private static <T> T setting(Map<String, String> settings, String name, Function<String, T> parser)
