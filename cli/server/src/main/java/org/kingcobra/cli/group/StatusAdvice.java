@@ -180,7 +180,9 @@ final class StatusAdvice {
                     case CLOCK_AHEAD ->
                         "the clock is far ahead of agreed time. Correct it, or start with --confirm-date if the group was stopped that long.";
                     case NO_QUORUM -> "no quorum was heard for five seconds. Start the others, or repair the network.";
-                    case LAGGING -> "behind the others. Wait; if this persists, check CPU, disk and links.";
+                    case LAGGING ->
+                        "behind the others. Wait; if this persists, check CPU, disk and links."
+                                + " In a new group, look in the logs for a service or setting that differs.";
                     case NOT_VOTING ->
                         status.faultsStillTolerated() < 0
                                 ? null
