@@ -35,9 +35,16 @@ final class Fingerprints {
                         Stream.of(1),
                         RecordCodec.parts(shape, RecordCodec.NEWEST).stream().flatMap(Fingerprints::versionsOf))
                 .iterator());
-        ByteBuffer newestFirst = ByteBuffer.allocate(SENT_MAX * Integer.BYTES);
-        versions.descendingSet().stream().limit(SENT_MAX).forEach(version -> newestFirst.putInt(hash(version)));
-        sent = ByteString.copyFrom(newestFirst.flip());
+        sent = upTo(RecordCodec.NEWEST);
+    }
+
+    /** The hashes that a client of this version sends, the newest first. */
+    ByteString upTo(int version) {
+        ByteBuffer hashes = ByteBuffer.allocate(SENT_MAX * Integer.BYTES);
+        versions.headSet(lastChange(version), true).descendingSet().stream()
+                .limit(SENT_MAX)
+                .forEach(change -> hashes.putInt(hash(change)));
+        return ByteString.copyFrom(hashes.flip());
     }
 
     /** The versions that a shape's own fields, constants or cases name. */

@@ -122,6 +122,11 @@ public final class RecordCodec<T> implements Codec<T> {
         return fingerprints.get().sent();
     }
 
+    /** As {@link #hashes()}, for the type as a version has it. The first 4 bytes stand for that version. */
+    public ByteString hashes(int version) {
+        return version >= newestVersion ? hashes() : fingerprints.get().upTo(version);
+    }
+
     /**
      * Whether a client with these {@link #hashes} means the same by each encoding as a version of this type does. That
      * holds if one of the two forms is an earlier version of the other. Empty hashes always fit.

@@ -178,8 +178,8 @@ public final class Definition {
     }
 
     /**
-     * Declares an event that the service publishes. That checks its type at the start, and adds it to the schema. A sealed
-     * interface stands for all its cases.
+     * Declares an event, so that the service may publish it. Replicas and clients compare its type, and the schema lists it. A
+     * sealed interface stands for all its cases.
      */
     public void event(Class<?> type) {
         service.declare(eventOf(type, since));

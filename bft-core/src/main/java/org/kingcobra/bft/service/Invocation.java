@@ -1,5 +1,7 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
@@ -119,6 +122,8 @@ public final class Invocation {
     /**
      * Sends an event to the listeners of all typed services, and to clients' {@link Client#on} once the command has
      * taken effect. A service that {@linkplain Definition#retainEvents retains events} also keeps it for followers.
+     *
+     * @throws IllegalArgumentException unless the service has {@linkplain Definition#event declared} the event
      */
     public void publish(Object event) {
         publish("", event);
@@ -132,7 +137,7 @@ public final class Invocation {
     public void publish(String subject, Object event) {
         RecordCodec<Object> codec = RecordCodec.ofValue(event);
         int version = service.state().version();
-        if (service.sinceOfEvent(codec) <= version) {
+        if (service.hasEventInForce(codec)) {
             Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
             String topic = NamedRequest.topic(type, subject);
             ByteString body = service.state().encode(codec, event);
@@ -151,11 +156,23 @@ public final class Invocation {
      * Calls a typed service within this command, as the same client. This is how a command moves coins.
      *
      * @throws RefusedException if that service refuses. Unless the handler catches it, the whole command is refused alike
+     * @throws IllegalStateException if the request or its answer has other records than that service has
      */
     public <R> R call(Request<R> request) {
         RecordCodec<Object> codec = RecordCodec.ofValue(request);
-        ByteString body = codec.encode(request, context.versionFor(codec.name()));
-        Reply reply = context.call(new NamedRequest(codec.name(), body).encode());
+        int version = context.versionFor(codec.name());
+        // It sends one hash of each type, so that the call costs the same in all releases.
+        NamedRequest named = new NamedRequest(
+                codec.name(),
+                codec.encode(request, version),
+                codec.hashes(version).substring(0, Integer.BYTES),
+                NamedRequest.answerCodec(request.getClass()).hashes(version).substring(0, Integer.BYTES));
+        Reply reply = context.call(named.encode());
+        checkState(
+                !reply.is(CoreStatus.TYPES_DIFFER),
+                "this service's records of %s differ from those of the service that it calls, so use those: %s",
+                codec.name(),
+                reply);
         return NamedRequest.answer(request, reply).orThrow();
     }
 

@@ -103,13 +103,11 @@ final class TypedService implements Dispatcher {
     void declare(Declaration declaration) {
         hasVersion(declaration.newestVersion());
         declarations.add(declaration);
-        if (declaration.kind() == Kind.EVENT) {
-            eventVersions.merge(declaration.name(), declaration.since(), Math::min);
-        }
     }
 
     void offer(Declaration event) {
         offeredEvents.add(event);
+        eventVersions.merge(event.name(), event.since(), Math::min);
     }
 
     void handle(Declaration declaration, BiFunction<Object, Invocation, ?> function) {
@@ -228,13 +226,15 @@ final class TypedService implements Dispatcher {
         return lastId.get();
     }
 
-    int sinceOfEvent(RecordCodec<?> event) {
+    /** Nothing compares the type of an undeclared event between releases, or with a client's. So none may be published. */
+    boolean hasEventInForce(RecordCodec<?> event) {
+        Integer declared = eventVersions.get(event.name());
+        boolean isOfALaterVersion = event.since() > state.version() && event.since() <= newestVersion;
         checkArgument(
-                event.newestVersion() <= newestVersion,
-                "the event %s names version %s: declare it with service.event(...)",
-                event.name(),
-                event.newestVersion());
-        return eventVersions.getOrDefault(event.name(), event.since());
+                declared != null || isOfALaterVersion,
+                "the event %s is not declared: declare it with service.event(...) in the constructor",
+                event.name());
+        return declared != null && declared <= state.version();
     }
 
     boolean hasTimerInForce(String name) {

@@ -47,6 +47,7 @@ class RequestIdsTest {
             ServiceCell<Long> count = service.cell("count", Long.class, 0L);
             service.temporaryRefusals(Refusal.BUSY);
             service.since(2).command(Later.class, (command, call) -> count.get());
+            service.event(Counted.class);
             service.command(Count.class, (command, call) -> {
                 long counted = count.update(old -> old + 1);
                 call.require(counted > 1 || !command.suffix().equals("handler"), Refusal.BY_HANDLER, "x".repeat(300));

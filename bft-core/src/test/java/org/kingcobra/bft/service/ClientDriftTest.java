@@ -220,4 +220,28 @@ class ClientDriftTest {
                 .toString();
         assertTrue(message.contains("has other records in Pay, event Paid"), message);
     }
+
+    record Checkout() implements Command<Boolean> {}
+
+    private static Client ofAShopThatCalls(Request<?> request) {
+        Mount shop = Services.mount("shop", service -> {
+            service.command(Checkout.class, (checkout, call) -> call.call(request) != null);
+            return service;
+        });
+        return ServiceHarness.with(BANK, shop).client("alice");
+    }
+
+    @ParameterizedTest
+    @MethodSource("drifts")
+    void aServiceWithOtherRecordsCannotCallEither(Request<?> request) {
+        Client shopper = ofAShopThatCalls(request);
+        String message = assertThrows(IllegalStateException.class, () -> shopper.call(new Checkout()))
+                .toString();
+        assertTrue(message.contains("records of Pay differ"), message);
+    }
+
+    @Test
+    void aServiceWithOlderRecordsStillCalls() {
+        assertTrue(ofAShopThatCalls(new First.Pay(5, First.Currency.JPY)).call(new Checkout()));
+    }
 }

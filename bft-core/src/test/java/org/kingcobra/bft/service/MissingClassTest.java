@@ -57,6 +57,7 @@ class MissingClassTest {
         service.query(Ask.class, ask -> fail(0));
         service.action(Later.class, (later, call) -> call.after(Duration.ofSeconds(1), new Due()));
         service.timer(Due.class, (due, call) -> fail(0));
+        service.event(Announced.class);
         service.action(Announce.class, (announce, call) -> call.publish(new Announced()));
         service.on(Announced.class, (announced, call) -> fail(0));
         service.action(Checked.class, (checked, call) -> {});

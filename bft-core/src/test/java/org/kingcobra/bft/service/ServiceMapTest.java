@@ -51,6 +51,7 @@ class ServiceMapTest {
             service.capacity(capacityBytes);
             lines = service.map("lines", Line.class, Cart.class);
             numbers = service.map("numbers", Long.class, Long.class);
+            service.event(Lapsed.class);
             LeasedMap<String, Long> names = service.leasedMap(
                     "names",
                     String.class,

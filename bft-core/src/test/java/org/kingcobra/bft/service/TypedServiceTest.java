@@ -45,6 +45,7 @@ class TypedServiceTest {
             balances = service.map("balances", String.class, Long.class);
             service.query(Balance.class, query -> balances.getOrDefault(query.account(), 0L));
             service.query(Sneak.class, query -> balances.update("sneak", 0L, old -> old + 1));
+            service.event(Credited.class);
             service.command(Credit.class, (credit, call) -> {
                 long balance = balances.update(credit.account(), 0L, old -> old + credit.amount());
                 call.publish(new Credited(credit.account(), credit.amount()));
@@ -86,6 +87,7 @@ class TypedServiceTest {
             service.command(Remind.class, (remind, call) -> call.after(remind.delay(), remind.due()));
             service.action(Forget.class, (forget, call) -> call.cancel(forget.timer()));
             service.action(Spin.class, (spin, call) -> call.call(spin));
+            service.event(Due.class);
             service.timer(Due.class, (due, call) -> {
                 log.put(call.nextId(), due.text());
                 call.publish(due);

@@ -69,6 +69,7 @@ class TypedUpgradeTest {
             ServiceMap<String, Long> counts = service.since(2).map("counts", String.class, Long.class);
             service.since(2).query(Count.class, count -> counts.getOrDefault(count.key(), 0L));
             service.since(2).timer(Fade.class, (fade, call) -> notes.remove(fade.key()));
+            service.event(Written.class);
             service.command(Write.class, (write, call) -> {
                 Note signed = new Note(write.note().text(), write.note().colour(), Optional.of(call.client()));
                 notes.put(write.key(), signed);
@@ -222,5 +223,40 @@ class TypedUpgradeTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> RecordCodec.of(Ranked.class).copy(new Ranked(1, 7), 1));
+    }
+
+    @Since(2)
+    sealed interface Audit {
+        record Seen() implements Audit {}
+    }
+
+    private static ServiceHarness publishing(Object event) {
+        return inFirstVersion(Services.mount("audit", service -> {
+            service.event(Audit.class);
+            service.command(Relay.class, (relay, call) -> {
+                call.publish(event);
+                return "";
+            });
+            return service;
+        }));
+    }
+
+    @Test
+    void theCasesOfANewSealedEventWaitForItsVersion() {
+        ServiceHarness harness = publishing(new Audit.Seen());
+        harness.client(ALICE).call(new Relay());
+        assertEquals(List.of(), harness.events());
+    }
+
+    @Test
+    void anUndeclaredEventIsNeverPublished() {
+        Client alice = publishing(new New.Fade("k")).client(ALICE);
+        String message = assertThrows(IllegalArgumentException.class, () -> alice.call(new Relay()))
+                .toString();
+        assertTrue(message.contains("Fade is not declared"), message);
+
+        ServiceHarness beforeTheSwitch = publishing(new New.Written("k"));
+        beforeTheSwitch.client(ALICE).call(new Relay());
+        assertEquals(List.of(), beforeTheSwitch.events());
     }
 }

@@ -99,6 +99,7 @@ class ServiceSimTest {
                             .orElseThrow()
                             .id());
             service.query(Rented.class, query -> (long) rented.size());
+            service.event(Lapsed.class);
             service.timer(Lapsed.class, (lapsed, call) -> {
                 if (rented.remove(lapsed.locker()).isPresent()) {
                     call.publish(lapsed);
