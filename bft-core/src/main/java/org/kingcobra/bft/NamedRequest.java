@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import org.kingcobra.bft.internal.text.TypeCheck;
+import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
@@ -15,7 +16,7 @@ import org.kingcobra.bft.state.MalformedStateException;
  * @param name the request's {@link RecordCodec#name()}
  * @param body its encoding
  * @param requestHashes the {@link RecordCodec#hashes()} of the sender's request type. The group refuses the request as
- *     {@link CoreStatus#TYPES_DIFFER} unless they fit its own. They are empty if the sender uses the group's schema
+ *     {@link CoreStatus#TYPES_DIFFER} unless they fit its own. They are empty if the sender knows none
  * @param answerHashes likewise for the answer's type
  */
 public record NamedRequest(String name, ByteString body, ByteString requestHashes, ByteString answerHashes) {
@@ -58,6 +59,11 @@ public record NamedRequest(String name, ByteString body, ByteString requestHashe
     static ByteString payloadOf(Object request, ByteString answerHashes) {
         RecordCodec<Object> codec = RecordCodec.ofValue(request);
         return new NamedRequest(codec.name(), codec.encode(request), codec.hashes(), answerHashes).encode();
+    }
+
+    /** The payload of a request that a tool has encoded by the group's schema. */
+    public static ByteString payloadFor(ApiSchema.Entry entry, ByteString body) {
+        return new NamedRequest(entry.name(), body, entry.typeHashes(), entry.answerHashes()).encode();
     }
 
     /** The payload for an operation with the tag {@link #TAG}. */

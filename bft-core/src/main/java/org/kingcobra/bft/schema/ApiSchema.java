@@ -2,6 +2,7 @@ package org.kingcobra.bft.schema;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CaseFormat;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -47,8 +48,17 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
      * @param name under which it travels
      * @param type the index of its type
      * @param answer the index of its answer's type; empty for an event
+     * @param typeHashes the {@link RecordCodec#hashes} of its type. A request carries them, so that its receipt names its types
+     * @param answerHashes likewise for its answer's type; empty for an event
      */
-    public record Entry(String service, Kind kind, String name, int type, Optional<Integer> answer) {}
+    public record Entry(
+            String service,
+            Kind kind,
+            String name,
+            int type,
+            Optional<Integer> answer,
+            ByteString typeHashes,
+            ByteString answerHashes) {}
 
     /** The kinds of types. A constant from {@code BOOL} on is a scalar, and names its type in Protocol Buffers. */
     public enum Form {
@@ -166,7 +176,9 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
                         each.kind,
                         each.type.name(),
                         index(each.type.shape(), each.version),
-                        each.answer.map(answer -> index(answer.shape(), each.version))));
+                        each.answer.map(answer -> index(answer.shape(), each.version)),
+                        each.type.hashes(each.version),
+                        each.answer.map(answer -> answer.hashes(each.version)).orElse(ByteString.EMPTY)));
             }
             return new ApiSchema(entries, types);
         }

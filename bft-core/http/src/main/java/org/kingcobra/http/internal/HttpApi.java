@@ -8,6 +8,7 @@ import com.google.common.base.Joiner;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.protobuf.ByteString;
@@ -53,6 +54,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.typed.Explain;
@@ -304,10 +307,8 @@ public final class HttpApi {
     private ByteString payload(HttpRoutes known, Entry entry, String json) {
         parsers.acquireUninterruptibly();
         try {
-            return new NamedRequest(
-                            entry.name(),
-                            new JsonEncoder(known.schema(), names).encode(entry.type(), entry.name(), json))
-                    .encode();
+            return NamedRequest.payloadFor(
+                    entry, new JsonEncoder(known.schema(), names).encode(entry.type(), entry.name(), json));
         } finally {
             parsers.release();
         }
@@ -331,13 +332,17 @@ public final class HttpApi {
         Client caller = recorder.isPresent() ? recorder.get() : client;
         String id = headers.get(IDEMPOTENCY_KEY);
         Reply reply;
+        ImmutableMap<String, ?> extensions = ImmutableMap.of();
         try {
             if (known.at(path).kind() == Kind.QUERY) {
                 reply = caller.read(NamedRequest.TAG, payload);
+            } else if (id == null) {
+                reply = caller.execute(NamedRequest.TAG, payload);
             } else {
-                reply = id == null
-                        ? caller.execute(NamedRequest.TAG, payload)
-                        : RequestIds.execute(caller, id.replaceFirst("^\"(.*)\"$", "$1"), NamedRequest.TAG, payload);
+                Outcome outcome = RequestIds.execute(
+                        caller, new ExecuteOnce(id.replaceFirst("^\"(.*)\"$", "$1"), NamedRequest.TAG, payload));
+                reply = outcome.reply();
+                extensions = ImmutableMap.of(HttpProblem.FINAL, outcome.isFinal());
             }
         } catch (ResultForgottenException e) {
             if (!e.effective()) {
@@ -352,7 +357,7 @@ public final class HttpApi {
         if (receipt.isPresent()) {
             return response(HttpProblem.statusOf(reply), RECEIPT, receipt.get().file());
         } else if (!reply.isDone()) {
-            throw HttpProblem.of(Explain.withReason(client, NamedRequest.TAG, payload, reply));
+            throw HttpProblem.of(Explain.withReason(client, NamedRequest.TAG, payload, reply), extensions);
         }
         return response(HttpResponseStatus.OK, JSON, ByteString.copyFromUtf8(decoded(known, path, reply.result())));
     }

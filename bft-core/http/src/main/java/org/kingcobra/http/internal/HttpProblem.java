@@ -15,9 +15,12 @@ import org.kingcobra.bft.idempotency.IdempotencyStatus;
 final class HttpProblem extends Exception {
     static final String MEDIA_TYPE = "application/problem+json";
 
+    /** The field that says whether the group has recorded a refusal under the request's id. */
+    static final String FINAL = "isFinal";
+
     private final int status;
     private final String reason;
-    private final ImmutableMap<String, String> extensions;
+    private final ImmutableMap<String, ?> extensions;
 
     /**
      * @param reason a constant for programs: a service's refusal, a status of the group, or one of the gateway
@@ -28,7 +31,7 @@ final class HttpProblem extends Exception {
     }
 
     /** @param extensions further fields of the problem */
-    HttpProblem(HttpResponseStatus status, String reason, String detail, ImmutableMap<String, String> extensions) {
+    HttpProblem(HttpResponseStatus status, String reason, String detail, ImmutableMap<String, ?> extensions) {
         super(detail, null, false, false);
         this.status = status.code();
         this.reason = reason;
@@ -37,10 +40,14 @@ final class HttpProblem extends Exception {
 
     /** The problem of a reply that is not done. */
     static HttpProblem of(Reply reply) {
+        return of(reply, ImmutableMap.of());
+    }
+
+    static HttpProblem of(Reply reply, ImmutableMap<String, ?> extensions) {
         String detail = reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)
                 ? "this Idempotency-Key was used for another request, so nothing was done: send a new key"
                 : reply.toString();
-        return new HttpProblem(statusOf(reply), reply.statusName(), detail);
+        return new HttpProblem(statusOf(reply), reply.statusName(), detail, extensions);
     }
 
     static HttpResponseStatus statusOf(Reply reply) {

@@ -94,6 +94,8 @@ final class OpenApi {
                                         TEXT,
                                         "reason",
                                         TEXT,
+                                        HttpProblem.FINAL,
+                                        ImmutableMap.of("type", "boolean"),
                                         RetainedEventStream.OLDEST,
                                         TEXT)));
         Map<String, Object> paths = new TreeMap<>();

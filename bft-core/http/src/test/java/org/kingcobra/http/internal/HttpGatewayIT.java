@@ -212,6 +212,18 @@ class HttpGatewayIT {
     }
 
     @Test
+    void aRefusalUnderAKeySaysWhetherItIsRecorded() throws Exception {
+        serve();
+        for (int amount :
+                List.of(0, -1)) { // The second request reuses the key, and the group records no refusal of it.
+            String problem = http.send(
+                            add(amount).header("Idempotency-Key", "a").build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
+            assertTrue(problem.contains("\"isFinal\":" + (amount == 0)), problem);
+        }
+    }
+
+    @Test
     void aReceiptIsTheBodyOnRequestAlsoForARefusal() throws Exception {
         serve();
         for (int amount : List.of(3, 0)) {

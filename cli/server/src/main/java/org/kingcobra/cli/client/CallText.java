@@ -8,7 +8,9 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -137,6 +139,14 @@ final class CallText {
         });
     }
 
+    /** Whether values are shown by this program's types, although the sender has named none to compare them with. */
+    boolean hasUncheckedTypes() {
+        return requestRecord().isPresent()
+                && named.filter(sent -> sent.requestHashes().isEmpty()
+                                || sent.answerHashes().isEmpty())
+                        .isPresent();
+    }
+
     private Optional<String> decoded(ByteString bytes, ToIntFunction<ApiSchema.Entry> type) {
         try {
             return schema.entries().stream()
@@ -174,8 +184,8 @@ final class CallText {
                     .flatMap(query -> RecordCodec.of(Verdict.class).tryDecode(reply.result()))
                     .map(this::verdict)
                     .ifPresent(lines::add);
-            lines.addAll(isTransfer ? transfer() : List.of());
         }
+        lines.addAll(isTransfer && (reply.isDone() || !reply.effective()) ? transfer() : List.of());
         return lines;
     }
 
@@ -241,25 +251,26 @@ final class CallText {
                 + " of channel " + SafeText.of(told.channel()) + ", and sent the group another interval.";
     }
 
-    /** The moves of a transfer of all coins or none. The group's services may differ from the reader's, so the columns are checked. */
+    /** The moves of a transfer. The group's services may differ from the reader's, so the columns are checked. */
     private List<String> transfer() {
-        Transfer columns;
-        long value;
+        LedgerCommand command;
+        TransferReply answer;
         try {
-            columns = Wire.parse(LedgerCommand.getDefaultInstance(), request.payload())
-                    .getTransfer();
-            value = Wire.parse(TransferReply.getDefaultInstance(), reply.result())
-                    .getValue();
+            command = Wire.parse(LedgerCommand.getDefaultInstance(), request.payload());
+            answer = Wire.parse(TransferReply.getDefaultInstance(), reply.isDone() ? reply.result() : ByteString.EMPTY);
         } catch (InvalidProtocolBufferException e) {
             return List.of(); // The report shows the bytes.
         }
+        Transfer columns = command.hasTransferBatch() ? command.getTransferBatch() : command.getTransfer();
+        int count = columns.getCoinsCount();
+        long value = answer.getValue();
         boolean hasReceivers =
                 (columns.getReceiversCount() == 1 || columns.getReceiversCount() == columns.getCoinsCount())
                         && columns.getReceiverTableList().stream().allMatch(key -> key.size() == ClientId.BYTES)
                         && (columns.getReceiverTableCount() == 0
                                 || columns.getReceiversList().stream()
                                         .allMatch(index -> index >= 0 && index < columns.getReceiverTableCount()));
-        if (!hasReceivers) {
+        if (!hasReceivers || (answer.getStatusesCount() > 0 && answer.getStatusesCount() != count)) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();
@@ -269,11 +280,21 @@ final class CallText {
             lines.add(names.name(sender) + " paid " + value + " to "
                     + (hasOneReceiver ? receiver(columns, 0) : "several keys") + ".");
         }
-        for (int i = 0; i < Math.min(columns.getCoinsCount(), TRANSFERS_SHOWN); i++) {
-            lines.add("Coin " + columns.getCoins(i) + " went to " + receiver(columns, i) + ".");
+        IntPredicate hasMoved = i ->
+                reply.isDone() && (answer.getStatusesCount() == 0 || answer.getStatuses(i) == CoreStatus.DONE.code());
+        for (int i = 0; i < Math.min(count, TRANSFERS_SHOWN); i++) {
+            boolean hasOwnReason = reply.isDone() && !hasMoved.test(i);
+            lines.add("Coin " + columns.getCoins(i) + (hasMoved.test(i) ? " went to " : " did NOT go to ")
+                    + receiver(columns, i)
+                    + (hasOwnReason
+                            ? ": " + new Reply(false, answer.getStatuses(i), ByteString.EMPTY).statusName()
+                            : "")
+                    + ".");
         }
-        if (columns.getCoinsCount() > TRANSFERS_SHOWN) {
-            lines.add((columns.getCoinsCount() - TRANSFERS_SHOWN) + " more coins moved.");
+        if (count > TRANSFERS_SHOWN) {
+            long moved =
+                    IntStream.range(TRANSFERS_SHOWN, count).filter(hasMoved).count();
+            lines.add(moved + " of " + (count - TRANSFERS_SHOWN) + " more coins moved.");
         }
         return lines;
     }

@@ -108,6 +108,10 @@ final class ProofReport {
             limits.add(
                     "WARNING: this program's type of the " + text.typeMismatch().get()
                             + " differs from the sender's, so it shows only bytes. Name the sender's release with --service.");
+        } else if (text.hasUncheckedTypes()) {
+            limits.add(
+                    "WARNING: the sender has not named its types. Fields and constants are shown by this program's classes,"
+                            + " and are right only if those are the group's.");
         } else if (text.name().isPresent()) {
             limits.add(
                     text.requestRecord().isPresent()
@@ -266,6 +270,9 @@ final class ProofReport {
         }
         if (text.typeMismatch().isPresent()) {
             json.writeStringField("typeMismatch", text.typeMismatch().get());
+        }
+        if (text.hasUncheckedTypes()) {
+            json.writeBooleanField("typesUnchecked", true);
         }
         json.writeFieldName("request");
         json.writeRawValue(text.requestJson());

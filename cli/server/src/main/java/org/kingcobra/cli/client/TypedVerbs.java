@@ -52,7 +52,7 @@ final class TypedVerbs {
                 name);
         ByteString body = new JsonEncoder(schema, names.keys())
                 .encode(entry.type(), name, words.size() > 1 ? words.get(1) : "{}");
-        ByteString payload = new NamedRequest(name, body).encode();
+        ByteString payload = NamedRequest.payloadFor(entry, body);
         return entry.kind() == Kind.QUERY
                 ? Interpreter.Plan.answered(answer(
                         name,

@@ -20,6 +20,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
@@ -235,5 +236,37 @@ class ProofReportTest {
 
         assertTrue(text.contains("Verdict 1 of 2027-01-15T08:00:00Z is about bob. Proof of littering: a can"), text);
         assertFalse(text.contains("\u001b") || text.contains("\nVALID"), text);
+    }
+
+    @Test
+    void aRequestFromTheSchemaNamesItsTypesAndOneWithoutThemGetsAWarning() {
+        Mount bank = Services.mount("bank", Bank::new);
+        Mount shifted = Services.mount("bank", ShiftedBank::new);
+        Client bob = ServiceHarness.with(bank).client("bob");
+        ApiSchema.Entry wire = Services.schema(List.of(bank), 1).entries().get(1);
+        ByteString body = RecordCodec.of(Bank.Wire.class).encode(new Bank.Wire(10_000, Bank.Currency.JPY));
+
+        Receipt<?> checked = bob.receipt(NamedRequest.TAG, NamedRequest.payloadFor(wire, body));
+        assertFalse(report(checked, bank).contains("WARNING"));
+        assertSays(report(checked, shifted), "type of the request differs");
+        Receipt<?> bare = bob.receipt(NamedRequest.TAG, new NamedRequest(wire.name(), body).encode());
+        assertSays(report(bare, shifted), "WARNING: the sender has not named its types");
+        assertSays(explained(bare, shifted).json(), "\"typesUnchecked\":true");
+    }
+
+    @Test
+    void aTransferShowsWhichCoinsDidNotMove() {
+        Client bob = ServiceHarness.with(LEDGER).client("bob");
+        bob.call(new LedgerCommands.Mint(10, 1, BOB));
+        List<Spend> spends = List.of(new Spend(new CoinId(1), 0, ALICE), new Spend(new CoinId(999), 0, ALICE));
+
+        assertSays(
+                report(bob.receipt(Ledger.TAG, LedgerCommands.transfer(spends)), LEDGER),
+                "refused it",
+                "Coin 1 did NOT go to alice.");
+        assertSays(
+                report(bob.receipt(Ledger.TAG, LedgerCommands.transferBatch(spends)), LEDGER),
+                "Coin 1 went to alice.",
+                "Coin 999 did NOT go to alice: COIN_UNKNOWN.");
     }
 }
