@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -46,9 +45,11 @@ class ServiceIndexTest {
     /** A backfill of this many entries takes several clock readings. */
     private static final long MANY = 5_000;
 
-    private static final UnaryOperator<Invoice> TO_CENTS = old -> new Invoice(old.number(), 100 * old.amount());
-
     private ServiceHarness harness = ServiceHarness.with();
+
+    private static Invoice inCents(Invoice old) {
+        return new Invoice(old.number(), 100 * old.amount());
+    }
 
     private static Mount release(BiConsumer<Definition, ServiceMap<Long, Invoice>> additions) {
         return Services.mount(1, "invoices", service -> {
@@ -164,7 +165,7 @@ class ServiceIndexTest {
         AtomicInteger conversions = new AtomicInteger();
         upgrade((service, invoices) -> service.since(2).migrate(invoices, old -> {
             conversions.incrementAndGet();
-            return TO_CENTS.apply(old);
+            return inCents(old);
         }));
         assertEquals(100 * MANY, call(new Amount(MANY)));
         call(new Put(MANY - 1, new Invoice("in cents", 250)));
@@ -183,7 +184,7 @@ class ServiceIndexTest {
     void aSecondMigrationMayBeginBeforeTheFirstHasEnded() {
         upgrade((service, invoices) -> {
             var index = byAmount(service, invoices);
-            service.since(2).migrate(invoices, TO_CENTS, index);
+            service.since(2).migrate(invoices, ServiceIndexTest::inCents, index);
             service.since(3).migrate(invoices, old -> new Invoice(old.number(), old.amount() + 1), index);
         });
         readClockOnce();
@@ -207,7 +208,7 @@ class ServiceIndexTest {
     void aMigrationThatMovesAnUnnamedIndexFailsUntilALaterOneNamesIt() {
         upgrade((service, invoices) -> {
             var index = byAmount(service, invoices);
-            service.since(2).migrate(invoices, TO_CENTS);
+            service.since(2).migrate(invoices, ServiceIndexTest::inCents);
             service.since(3).migrate(invoices, old -> old, index);
         });
         assertFails("name that index", () -> call(new WithAmount(7)));
@@ -241,7 +242,7 @@ class ServiceIndexTest {
     void newCodeHasTheStateOfTheOldUntilItsVersionIsInForce() {
         Mount newer = release((service, invoices) -> {
             byAmount(service.since(2), invoices).unique(Refusal.TAKEN);
-            service.since(2).migrate(invoices, TO_CENTS);
+            service.since(2).migrate(invoices, ServiceIndexTest::inCents);
         });
         fillFirstVersion(release((service, invoices) -> {}));
         List<ServiceHarness> both = List.of(harness, harness.restoredCopy(newer));
@@ -260,7 +261,7 @@ class ServiceIndexTest {
         Map<String, BiConsumer<Definition, ServiceMap<Long, Invoice>>> careless = Map.of(
                 "index invoices.number", (service, invoices) -> invoices.index("number", String.class, Invoice::number),
                 "migration 2 of invoices",
-                        (service, invoices) -> service.since(2).migrate(invoices, TO_CENTS));
+                        (service, invoices) -> service.since(2).migrate(invoices, ServiceIndexTest::inCents));
         careless.forEach((name, change) -> assertFails(
                 name,
                 () -> harness.restoredCopy(
@@ -295,7 +296,9 @@ class ServiceIndexTest {
                     invoices.put(1L, new Invoice("first", 1));
                     byAmount(service, invoices);
                 }));
-        assertFails("service.since", () -> release((service, invoices) -> service.migrate(invoices, TO_CENTS)));
+        assertFails(
+                "service.since",
+                () -> release((service, invoices) -> service.migrate(invoices, ServiceIndexTest::inCents)));
         harness = ServiceHarness.with(
                 release((service, invoices) -> invoices.index("size", Integer.class, invoice -> invoices.size())));
         call(new Fill(0, 1));
