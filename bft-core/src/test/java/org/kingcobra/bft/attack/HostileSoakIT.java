@@ -29,16 +29,28 @@ class HostileSoakIT {
     private static final int SECONDS = Integer.getInteger("kingcobra.soak.seconds", 600);
     private static final String MARKER = "plaintext marker";
 
+    /** These fill the 4 MiB in which each replica keeps its newest answers. Until then the heap grows without any attack. */
+    private static final int WARM_UP_COMMANDS = 4_000;
+
+    /** The serial collector counts some dead objects as used, except after every fourth full collection. */
+    private static final int COLLECTIONS = 4;
+
     private static final List<LinkFault> FAULTS = List.of(LinkFault.values());
 
     private record Usage(long heapMiB, long directMiB, long threads, long descriptors) {
         static Usage now() {
-            Soak.collect();
+            long heap = Long.MAX_VALUE;
+            for (int i = 0; i < COLLECTIONS; i++) {
+                Soak.collect();
+                heap = Math.min(
+                        heap,
+                        ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+            }
             long direct = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                     .mapToLong(BufferPoolMXBean::getMemoryUsed)
                     .sum();
             return new Usage(
-                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20,
+                    heap >> 20,
                     (direct + PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory()) >> 20,
                     Thread.getAllStackTraces().keySet().stream()
                             .filter(thread -> !thread.getName().equals("link-proxy"))
@@ -61,6 +73,7 @@ class HostileSoakIT {
     void memoryThreadsAndDescriptorsStayLevel(@TempDir Path folder) throws IOException {
         Random random = new Random(1);
         try (AttackedGroup group = new AttackedGroup(folder)) {
+            IntStream.range(0, WARM_UP_COMMANDS).forEach(line -> group.work());
             for (int replicaId = 0; replicaId < AttackedGroup.REPLICAS; replicaId++) {
                 round(new SocketAttacks(group, replicaId, random));
             }

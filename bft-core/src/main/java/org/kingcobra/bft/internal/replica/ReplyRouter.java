@@ -30,6 +30,9 @@ public final class ReplyRouter {
     /** The memory of an answer besides its leaf: the tree's nodes and the entry of the index, rounded up. */
     private static final int ANSWER_OVERHEAD_BYTES = 384;
 
+    /** The same for a batch: its execution, its attestation and its signature. With one client, each answer has a batch. */
+    private static final int BATCH_OVERHEAD_BYTES = 768;
+
     /** Beyond this, the oldest request is forgotten. Its client gets the answer when it asks again. */
     static final int REQUESTS_MAX = 1 << 14;
 
@@ -121,7 +124,7 @@ public final class ReplyRouter {
         Supplier<ByteString> signature = Lazy.of(() -> SignedReplies.sign(identity, attestation));
         Map<ByteString, Routing> routed = routed(batch, execution);
         List<Digest> kept = new ArrayList<>(routed.size());
-        long bytes = 0;
+        long bytes = BATCH_OVERHEAD_BYTES;
         for (int i = 0; i < execution.leaves().size(); i++) {
             int leaf = i;
             Execution.Answer answer = execution.leaves().get(leaf);
