@@ -35,6 +35,9 @@ public final class Soak {
     /** No leader fails here, so a slow machine must not be mistaken for one that did. */
     private static final EngineSettings LONG_TIMEOUT = EngineSettings.DEFAULT.withLeaderTimeoutMillis(60_000);
 
+    /** A replica remembers its newest 16,384 envelopes, and 4 MiB of answers. The heap can be level only once those are full. */
+    private static final int WARM_UP_ENVELOPES = 20_000;
+
     private static final int PAUSE_MILLIS = 10;
 
     private Soak() {}
@@ -56,6 +59,9 @@ public final class Soak {
             List<Client> clients = Stream.generate(() -> group.client(Identities.generate()))
                     .limit(CLIENTS)
                     .toList();
+            clients.parallelStream()
+                    .forEach(client ->
+                            IntStream.range(0, WARM_UP_ENVELOPES / CLIENTS).forEach(i -> send(client, 1, 1)));
             for (long sent = interval; sent <= commands; sent += interval) {
                 clients.parallelStream().forEach(client -> send(client, interval / CLIENTS, bytes));
                 long live = liveBytes(group);
