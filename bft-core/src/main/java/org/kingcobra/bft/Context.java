@@ -128,4 +128,9 @@ public interface Context {
         /** The client's stake. It is never negative, and splitting it among several keys does not raise the sum. */
         long stake(ClientId client);
     }
+
+    /** Logs a bug of the service without changing the command's result. A test fails for it, as for a thrown exception. */
+    default void reportBug(RuntimeException bug) {
+        throw bug;
+    }
 }

@@ -42,8 +42,10 @@ final class Fingerprints {
     ByteString upTo(int version) {
         ByteBuffer hashes = ByteBuffer.allocate(SENT_MAX * Integer.BYTES);
         versions.headSet(lastChange(version), true).descendingSet().stream()
+                .map(this::hash)
+                .distinct() // A type that only a later field reaches may name earlier versions.
                 .limit(SENT_MAX)
-                .forEach(change -> hashes.putInt(hash(change)));
+                .forEach(hashes::putInt);
         return ByteString.copyFrom(hashes.flip());
     }
 

@@ -37,6 +37,9 @@ final class Backfill<K, V> {
         }
     }
 
+    /** A rewrite may exceed the work of one command by this much. Otherwise a client could block it with one large entry. */
+    private static final long OVERDRAFT_STEPS = 1 << 26;
+
     private final ServiceMap<K, V> map;
     private final TreeSet<Integer> versions = new TreeSet<>();
     private final ReplicatedCell<Progress> progress;
@@ -104,12 +107,15 @@ final class Backfill<K, V> {
 
     private boolean rewrite(Map.Entry<SortKey<K>, Stored<V>> entry, Ordered reading, Context context) {
         Reply reply = context.attempt(reading, () -> "the backfill of " + map.name() + " at " + entry.getKey(), own -> {
+            map.work().count(-OVERDRAFT_STEPS);
             try {
                 map.rewrite(entry.getKey(), entry.getValue());
                 return Reply.DONE;
             } catch (RefusedException e) { // No client would see the refusal, so it goes to the log.
                 throw new IllegalStateException(
                         "a migration or an index has refused a stored value: mend that value", e);
+            } finally {
+                map.work().count(OVERDRAFT_STEPS);
             }
         });
         return reply.effective();

@@ -123,7 +123,8 @@ public final class Invocation {
      * Sends an event to the listeners of all typed services, and to clients' {@link Client#on} once the command has
      * taken effect. A service that {@linkplain Definition#retainEvents retains events} also keeps it for followers.
      *
-     * @throws IllegalArgumentException unless the service has {@linkplain Definition#event declared} the event
+     * <p>An event that the service has not {@linkplain Definition#event declared} is dropped, and {@linkplain Context#reportBug
+     * reported as a bug}.
      */
     public void publish(Object event) {
         publish("", event);
@@ -137,7 +138,7 @@ public final class Invocation {
     public void publish(String subject, Object event) {
         RecordCodec<Object> codec = RecordCodec.ofValue(event);
         int version = service.state().version();
-        if (service.hasEventInForce(codec)) {
+        if (service.hasEventInForce(codec.name(), context)) {
             Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
             String topic = NamedRequest.topic(type, subject);
             ByteString body = service.state().encode(codec, event);

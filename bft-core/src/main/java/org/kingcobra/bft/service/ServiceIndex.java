@@ -190,14 +190,16 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     private SortKey<I> indexKeyOf(V value, int version) {
-        return keyCodec.of(state.readOnly(() -> function.apply(value)), version);
+        I indexKey = state.readOnly(() -> function.apply(value));
+        state.encode(indexKeys, indexKey, version); // A stored key may be long, and a refused write pays for it too.
+        return keyCodec.of(indexKey, version);
     }
 
     private int chargedBytes(Optional<SortKey<I>> indexKey, @Nullable Stored<V> stored) {
         if (stored == null || indexKey.isEmpty()) {
             return 0;
         }
-        ByteString encoded = state.encode(indexKeys, indexKey.get().key(), stored.version());
+        ByteString encoded = indexKeys.encode(indexKey.get().key(), stored.version());
         map.work().spend(stored.keyBytes() / ServiceState.BYTES_PER_STEP);
         return StorageQuota.chargedBytes(encoded.size() + stored.keyBytes());
     }

@@ -226,15 +226,17 @@ final class TypedService implements Dispatcher {
         return lastId.get();
     }
 
-    /** Nothing compares the type of an undeclared event between releases, or with a client's. So none may be published. */
-    boolean hasEventInForce(RecordCodec<?> event) {
-        Integer declared = eventVersions.get(event.name());
-        boolean isOfALaterVersion = event.since() > state.version() && event.since() <= newestVersion;
-        checkArgument(
-                declared != null || isOfALaterVersion,
-                "the event %s is not declared: declare it with service.event(...) in the constructor",
-                event.name());
-        return declared != null && declared <= state.version();
+    /**
+     * Nothing compares the type of an undeclared event between releases, or with a client's, so none is published. Its command
+     * stands, as it does in a release that declares the event for a later version.
+     */
+    boolean hasEventInForce(String name, Context context) {
+        Integer since = eventVersions.get(name);
+        if (since == null) {
+            context.reportBug(new IllegalArgumentException(
+                    "the event " + name + " is not declared, so nobody gets it: declare it with service.event(...)"));
+        }
+        return since != null && since <= state.version();
     }
 
     boolean hasTimerInForce(String name) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,6 +18,7 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
@@ -303,5 +305,32 @@ class ServiceIndexTest {
                 release((service, invoices) -> invoices.index("size", Integer.class, invoice -> invoices.size())));
         call(new Fill(0, 1));
         assertFails("let it use the value alone", () -> call(new Clear()));
+    }
+
+    @Test
+    void anEntryThatCostsMoreThanOneCommandDoesNotBlockTheBackfill() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+            byAmount(service.since(2), invoices).unique(Refusal.TAKEN);
+            service.since(2).migrate(invoices, ServiceIndexTest::inCents);
+        }));
+        harness.switchTo(1, 1);
+        call(new Put(1, new Invoice("n".repeat(3_000_000), 1)));
+        call(new Fill(2, 3));
+        harness.switchTo(1, 2);
+        settle();
+        assertEquals(List.of(2L), call(new WithAmount(200)));
+    }
+
+    @Test
+    void aRefusedWritePaysForTheStoredIndexKey() {
+        harness = ServiceHarness.with(release((service, invoices) ->
+                invoices.index("number", String.class, Invoice::number).unique(Refusal.TAKEN)));
+        call(new Put(1, new Invoice("n".repeat(500_000), 1)));
+        call(new Put(2, new Invoice("taken", 1)));
+        var flood = Collections.nCopies(100, NamedRequest.payloadOf(new Put(1, new Invoice("taken", 1))));
+        long executed = harness.executeTogether(ServiceHarness.identity("bob"), NamedRequest.TAG, flood).stream()
+                .filter(reply -> reply.is(Refusal.TAKEN))
+                .count();
+        assertTrue(executed > 0 && executed < 20, executed + " were executed in one batch");
     }
 }

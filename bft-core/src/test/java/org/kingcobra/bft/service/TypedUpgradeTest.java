@@ -17,6 +17,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.internal.typed.KeyCodec;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -249,14 +250,28 @@ class TypedUpgradeTest {
     }
 
     @Test
-    void anUndeclaredEventIsNeverPublished() {
-        Client alice = publishing(new New.Fade("k")).client(ALICE);
-        String message = assertThrows(IllegalArgumentException.class, () -> alice.call(new Relay()))
-                .toString();
-        assertTrue(message.contains("Fade is not declared"), message);
+    void anUndeclaredEventIsReportedAndDroppedAsOneOfALaterVersionIs() {
+        ServiceHarness harness = publishing(new New.Fade("k")).expectingFailures();
+        assertEquals(publishing(new Audit.Seen()).execute(ALICE, new Relay()), harness.execute(ALICE, new Relay()));
+        assertEquals(List.of(), harness.events());
+        assertTrue(harness.failures().toString().contains("Fade is not declared"));
+    }
 
-        ServiceHarness beforeTheSwitch = publishing(new New.Written("k"));
-        beforeTheSwitch.client(ALICE).call(new Relay());
-        assertEquals(List.of(), beforeTheSwitch.events());
+    @Test
+    void anInvalidKeyFailsWhetherOrNotItsRecordHasALaterField() {
+        String halfACharacter = "\ud83d";
+        KeyCodec<New.Fade> plain = new KeyCodec<>(RecordCodec.of(New.Fade.class));
+        KeyCodec<Log> extended = new KeyCodec<>(RecordCodec.of(Log.class));
+        assertThrows(IllegalArgumentException.class, () -> plain.of(new New.Fade(halfACharacter), 1));
+        assertThrows(IllegalArgumentException.class, () -> extended.of(new Log(halfACharacter, ""), 1));
+    }
+
+    record Order(long id, @Since(3) Optional<Log> log) {}
+
+    @Test
+    void aLaterFieldLeavesTheHashesOfEarlierVersionsAlone() {
+        assertEquals(
+                RecordCodec.of(Order.class).hashes(1),
+                RecordCodec.of(Order.class).hashes(2));
     }
 }

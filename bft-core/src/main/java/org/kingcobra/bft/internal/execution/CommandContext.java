@@ -370,6 +370,11 @@ final class CommandContext {
         }
 
         @Override
+        public void reportBug(RuntimeException bug) {
+            env.failures().add(new ServiceFailure(services.name(position), CommandContext.this.toString(), bug));
+        }
+
+        @Override
         public int versionFor(String requestName) {
             return services.versionFor(requestName);
         }

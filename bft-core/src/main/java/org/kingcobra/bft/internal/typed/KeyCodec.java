@@ -46,6 +46,10 @@ public final class KeyCodec<K> implements Codec<SortKey<K>> {
 
     /** The key as a version has it. */
     public SortKey<K> of(K key, int version) {
+        if (!(codec.shape() instanceof Struct struct && struct.isBox())) {
+            codec.encode(
+                    key, version); // The copy of a release that adds a field would refuse an invalid key, so all must.
+        }
         K kept = codec.copy(key, version);
         Output output = new Output();
         output.value(codec.shape(), kept);
