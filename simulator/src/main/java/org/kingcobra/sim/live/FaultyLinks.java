@@ -16,8 +16,14 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
@@ -33,8 +39,11 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.internal.actors.CoreDraws;
+import org.kingcobra.sim.internal.actors.Pieces;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.byzantine.CollusionPlan;
@@ -281,6 +290,27 @@ final class FaultyLinks implements AutoCloseable {
         @Override
         public Optional<StateImage> state() {
             return Optional.of(states.apply(replicaId));
+        }
+
+        /** The draw needs only the group's own state, so it looks at a copy without the services. */
+        @Override
+        public Optional<ByteString> anyCoreCommands() {
+            BatchExecutor core =
+                    new BatchExecutor(genesis.get(), new EnvelopeCheck(group(), Ed25519.fastest()), List.of());
+            try {
+                core.restoreSome(states.apply(replicaId));
+            } catch (MalformedStateException e) {
+                throw new IllegalStateException("expected a replica's own state to restore", e);
+            }
+            CoreDraws draws = new CoreDraws(
+                    chance,
+                    new Pieces(chance),
+                    this::membership,
+                    () -> Identities.generate().id());
+            RequestedOperation command = new RequestedOperation(
+                    CoreCommands.TAG, draws.any(identity(), core).toByteString());
+            long number = core.firstFreeOperation(identity().id());
+            return Optional.of(new EnvelopeSigner(group(), identity()).sign(number, number, List.of(command)));
         }
 
         @Override

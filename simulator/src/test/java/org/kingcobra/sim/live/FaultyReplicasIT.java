@@ -123,8 +123,14 @@ class FaultyReplicasIT {
         overTls(Behaviour.FALSE_REPLIES, folder);
     }
 
+    @Test
+    void aReplicaThatSignsAnyCoreCommandChangesNoAnswer(@TempDir Path folder) {
+        theGroupGoesOnWithRightAnswers(Behaviour.CORE_COMMANDS, folder);
+    }
+
+    /** A client's connection does not pass the links of a replica, so only an embedded one can be made to drop requests. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DROPS_REQUESTS")
     @Tag("nightly")
     void overTls(Behaviour behaviour, @TempDir Path folder) throws InterruptedException {
         slowAnswers = ANSWERS;
