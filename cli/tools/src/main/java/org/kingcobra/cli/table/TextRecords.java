@@ -148,6 +148,12 @@ final class TextRecords {
         return BLANKS.splitToList(text);
     }
 
+    /** Whether a line ahead has this many cells if its quotes mean nothing. */
+    private boolean isRow(int index, int width) {
+        Splitter splitter = separator == BLANK ? BLANKS : Splitter.on(separator);
+        return width > 1 && splitter.splitToList(ahead.get(index)).size() == width;
+    }
+
     /** Exports for spreadsheets protect leading zeros as {@code ="007"}. */
     private static String plain(String cell) {
         boolean isFormula = cell.length() > 2 && cell.startsWith("=\"") && cell.endsWith("\"");
@@ -180,6 +186,9 @@ final class TextRecords {
                 String[] cells = records.orElseThrow().next().values();
                 if (linesGiven > 1 && charactersGiven > TableLines.BYTES_MAX) {
                     return Optional.empty(); // Its last line may be truncated.
+                }
+                if (linesGiven > 1 && isRow(0, cells.length) && isRow(linesGiven - 1, cells.length)) {
+                    return Optional.empty(); // Two stray quotes may have joined several rows.
                 }
                 drop(linesGiven);
                 Arrays.setAll(cells, column -> plain(cells[column]));

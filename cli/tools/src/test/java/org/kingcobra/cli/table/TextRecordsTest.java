@@ -71,6 +71,12 @@ class TextRecordsTest {
         assertEquals(201, records("\"a\n" + "b,c\n".repeat(200), 64).size());
     }
 
+    @Test
+    void twoStrayQuotesDoNotJoinRows() throws IOException {
+        assertEquals(List.of("1!", "2:b|6|rent", "3:c|7|27\""), records("a,5,\"Best of\nb,6,rent\nc,7,27\"", 64));
+        assertEquals(List.of("1:a|5|Ann\nHigh Street, York"), records("a,5,\"Ann\nHigh Street, York\"", 64));
+    }
+
     /** Its part that is kept would be a whole row, and has fewer characters than bytes. */
     @Test
     void aLineThatIsTooLongIsMalformedAndTheNextOneIsRead() throws IOException {
