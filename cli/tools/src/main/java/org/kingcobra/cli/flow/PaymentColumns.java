@@ -54,6 +54,7 @@ final class PaymentColumns {
             "(payer|from|source|src|sender|buyer|debtor|orig|origin|originator|zahlungspflichtige r|absender|von)";
     private static final String PAYEES = "(payee|to|target|dst|dest|destination|receiver|recipient|seller|creditor"
             + "|beneficiary|zahlungsempf(ä|ae)nger( in)?|empf(ä|ae)nger|an)";
+    private static final String DESCRIPTIONS = "(transaction )?description|libell[eé]|concepto|omschrijving";
     private static final List<String> PARTY_FORMS = List.of(
             "@",
             "@ (address|addr|wallet)|(address|addr) @",
@@ -67,7 +68,7 @@ final class PaymentColumns {
             "payee( name)?|empf(ä|ae)nger",
             "merchant( name)?",
             "name",
-            "(transaction )?description|libell[eé]|concepto|omschrijving");
+            DESCRIPTIONS);
     private static final String ACCOUNTS = "account( number| no| id)?|(iban )?auftragskonto|rekening";
     private static final String AMOUNT_WORDS = "amount|amt|value|betrag|montant|importe|importo|bedrag";
     private static final String NOT_PAID =
@@ -249,6 +250,7 @@ final class PaymentColumns {
         }
         if (isGuessing) {
             checkCounterparty();
+            checkDescription();
         }
         guess(Role.ACCOUNT, named(ACCOUNTS));
     }
@@ -264,6 +266,24 @@ final class PaymentColumns {
             throw new UsageException("the counterparty is unclear, because " + table.names(List.of(column))
                     + (cells.isEmpty() ? " is empty" : " always holds " + SafeText.of(cells.get(0)))
                     + ": give --columns counterparty=NAME, one of " + table.names(candidates));
+        }
+    }
+
+    /** A description may hold only the kind of payment, if another column of text has more different values. */
+    private void checkDescription() throws UsageException {
+        int column = get(Role.COUNTERPARTY);
+        if (!names.get(column).matches(DESCRIPTIONS)) {
+            return;
+        }
+        int values = Set.copyOf(cells(column)).size();
+        List<Integer> candidates = new ArrayList<>(free(other -> table.kind(other) == CellKind.TEXT
+                && !holdsNumbers(other)
+                && Set.copyOf(cells(other)).size() > values));
+        if (!candidates.isEmpty()) {
+            candidates.add(column);
+            throw new UsageException("the counterparty is unclear, because " + table.names(List.of(column))
+                    + " has fewer different values than another column: give --columns counterparty=NAME, one of "
+                    + table.names(candidates));
         }
     }
 

@@ -37,8 +37,10 @@ final class PaymentTable {
     /** The party whose statement it is, where the file does not name it. */
     static final String OWN_ACCOUNT = "this account";
 
-    /** The counterparty of a statement's rows that name none, such as interest and fees. */
-    static final String UNNAMED = "unnamed party";
+    /** Rows without a counterparty, such as interest and fees, get a name for each direction. One name would form a cycle. */
+    private static final String UNNAMED_PAYER = "unnamed payer";
+
+    private static final String UNNAMED_PAYEE = "unnamed payee";
 
     private static final int CURRENCIES_KEPT = 8;
     private static final Set<String> NO_PARTY =
@@ -50,6 +52,8 @@ final class PaymentTable {
     private static final Pattern BALANCE =
             Pattern.compile("(?i)(opening|closing|beginning|ending|starting|previous) balance.*"
                     + "|balance (brought |carried )?forward|(anfangs|end)saldo|(alter|neuer) kontostand");
+    private static final Pattern TOTAL =
+            Pattern.compile("(?i)\\b((sub)?totaa?ls?|sum|(gesamt|zwischen)?summe|gesamt|balance|saldo)\\b");
     private static final Pattern OUT = Pattern.compile(PaymentColumns.OUT);
     private static final Pattern IN = Pattern.compile(PaymentColumns.IN);
 
@@ -208,13 +212,15 @@ final class PaymentTable {
         }
     }
 
-    /** A row without a time may be a total, and so may one that names a balance. Both stay malformed. */
+    /** A row without a time may be a total, and so may one that names a total or a balance. Both stay malformed. */
     private boolean isUnnamed(TableRow row) {
         return columns.isStatement()
                 && NO_PARTY.contains(row.cell(columns.get(Role.COUNTERPARTY)))
                 && times.isPresent()
                 && row.joined(columns.all(Role.TIME)).matches(".*\\d.*")
-                && row.cells().stream().noneMatch(cell -> BALANCE.matcher(cell).matches());
+                && row.cells().stream()
+                        .noneMatch(cell -> BALANCE.matcher(cell).matches()
+                                || TOTAL.matcher(cell).find());
     }
 
     /** Some statements list their first and last balance among the payments. */
@@ -348,8 +354,8 @@ final class PaymentTable {
                         ? "; failed payments left out by " + table.names(statuses.failureColumns()) + ": " + failed
                         : "")
                 + (unnamed > 0
-                        ? "; rows without a counterparty, counted as `" + UNNAMED + "`: " + unnamed
-                                + " (--columns counterparty=NAME takes another column)"
+                        ? "; rows without a counterparty, counted as `" + UNNAMED_PAYER + "` or `" + UNNAMED_PAYEE
+                                + "`: " + unnamed + " (--columns counterparty=NAME takes another column)"
                         : "")
                 + (balances > 0 ? "; balances left out: " + balances : "")
                 + (tally.zeros > 0 ? "; rows of amount 0 left out: " + tally.zeros : "");
@@ -398,7 +404,8 @@ final class PaymentTable {
         String from = isStatement && !columns.has(Role.ACCOUNT)
                 ? OWN_ACCOUNT
                 : party(row, isStatement ? Role.ACCOUNT : Role.PAYER);
-        String to = isUnnamed(row) ? UNNAMED : party(row, isStatement ? Role.COUNTERPARTY : Role.PAYEE);
+        String unnamedParty = direction > 0 ? UNNAMED_PAYEE : UNNAMED_PAYER;
+        String to = isUnnamed(row) ? unnamedParty : party(row, isStatement ? Role.COUNTERPARTY : Role.PAYEE);
         long payments = exported(row, "payments").isEmpty() ? 1 : whole(row, "payments");
         checkArgument(payments >= 1, "expected at least 1 payment");
         Optional<PaymentRow.Trace> trace = exported(row, "coin").isEmpty()

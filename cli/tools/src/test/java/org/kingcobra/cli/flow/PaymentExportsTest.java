@@ -56,11 +56,27 @@ class PaymentExportsTest {
                 2025-03-03,-30,,
                 2025-03-04,1000,XX02,Firm
                 """;
-        assertEquals("XX02>this account:1000 this account>XX01:700 this account>unnamed party:42", edges(file));
-        assertTrue(flow(file).err().contains("counted as `unnamed party`: 2"));
-        for (String total : List.of(",258,,Total\n", "2025-03-04,258,,Closing balance\n")) {
+        assertEquals("XX02>this account:1000 this account>XX01:700 this account>unnamed payee:42", edges(file));
+        assertTrue(flow(file).err().contains("counted as `unnamed payer` or `unnamed payee`: 2"));
+        for (String total : List.of(",258,,Total\n", "2025-03-31,258,,Total\n", "2025-03-04,258,,Closing balance\n")) {
             assertEquals(ExitCode.FOUND_WRONG, flow(file + total).status());
         }
+    }
+
+    @Test
+    void rowsWithoutACounterpartyFormNoCycle() throws IOException {
+        assertEquals(
+                "this account>Shop:20 this account>unnamed payee:700 unnamed payer>this account:5",
+                edges("Date,Payee,Amount\n2026-01-01,,5\n2026-01-03,Shop,-20\n2026-01-04,,-700\n"));
+    }
+
+    @Test
+    void aDescriptionWithFewerValuesThanAnotherTextIsRefused() throws IOException {
+        String file = "Description,Who,Amount\nCard,Shop,-7\nTransfer,Firm,9\nTransfer,Landlord,-5\n";
+        assertRefused(file, "--columns counterparty=NAME, one of `Who`, `Description`");
+        assertEquals(
+                "Firm>this account:9 this account>Landlord:5 this account>Shop:7",
+                edges(file, "--columns", "counterparty=Who"));
     }
 
     @Test
