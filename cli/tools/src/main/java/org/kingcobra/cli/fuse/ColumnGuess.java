@@ -220,12 +220,39 @@ final class ColumnGuess {
         for (Range<Double> low : ranges) {
             for (Range<Double> high : ranges) {
                 if (high.lowerEndpoint() - low.upperEndpoint() > Math.max(width(low), width(high))) {
-                    throw new UsageException("the columns seem to measure different quantities: "
-                            + groups.stream().map(table::names).collect(Collectors.joining("; "))
-                            + ". Give --value-column NAME for each sensor of one quantity");
+                    throw differentQuantities(groups.stream().map(table::names).collect(Collectors.joining("; ")));
                 }
             }
         }
+        if (byStem.size() > 1) {
+            checkMostAreNear(columns);
+        }
+    }
+
+    /** A minority of distant columns may be faulty sensors. Without a majority, nothing shows one quantity. */
+    private void checkMostAreNear(List<Integer> columns) throws UsageException {
+        List<Range<Double>> ranges = columns.stream()
+                .flatMap(column -> usualRange(List.of(column)).stream())
+                .toList();
+        boolean hasMajority = ranges.stream()
+                .anyMatch(one ->
+                        2 * ranges.stream().filter(other -> areNear(one, other)).count() > ranges.size());
+        if (!hasMajority && !ranges.isEmpty()) {
+            throw differentQuantities(table.names(columns));
+        }
+    }
+
+    /** Whether the gap is within the width of a range, or within a quarter of the values at its ends. */
+    private static boolean areNear(Range<Double> one, Range<Double> other) {
+        double from = Math.min(one.upperEndpoint(), other.upperEndpoint());
+        double to = Math.max(one.lowerEndpoint(), other.lowerEndpoint());
+        return to - from <= Math.max(width(one), width(other))
+                || to - from <= Math.max(Math.abs(from), Math.abs(to)) / 4;
+    }
+
+    private static UsageException differentQuantities(String names) {
+        return new UsageException("the columns seem to measure different quantities: " + names
+                + ". Give --value-column NAME for each sensor of one quantity");
     }
 
     /** The first readings of these columns, without the lowest and the highest tenth; empty if there are none. */

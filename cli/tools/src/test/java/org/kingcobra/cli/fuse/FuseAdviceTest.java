@@ -43,6 +43,18 @@ class FuseAdviceTest {
     }
 
     @Test
+    void columnsAreRefusedUnlessMostLieNearEachOther() throws IOException {
+        String header = "round,kitchen,hall,attic,cellar\n";
+        Path file = folder.resolve("wide.csv");
+        for (String rows : new String[] {"1,23,27,426,721\n2,24,27,429,714\n", "1,23,23,56,57\n2,24,23,55,57\n"}) {
+            Files.writeString(file, header + rows);
+            assertTrue(fuse(file, "1", "30").err().contains("`attic`, `cellar`. Give --value-column"));
+        }
+        Files.writeString(file, header + "1,23,21,24,57\n2,23,21,24,57\n");
+        assertEquals(0, fuse(file, "1", "30").status());
+    }
+
+    @Test
     void theAdviceGivesTheSmallestHalfWidthThatFusesNineOfTenRounds() throws IOException {
         Path file = rooms();
         // four of five intervals have to meet: the rooms are 3 steps apart, in the ninth round 2.7 degrees
