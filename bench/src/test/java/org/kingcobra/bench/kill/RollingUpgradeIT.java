@@ -159,9 +159,8 @@ public class RollingUpgradeIT {
     @Test
     @Tag("nightly")
     void afterTheAuthoritysOrderAnOldReplicaStopsUntilItIsUpgraded() {
-        List.of(0, 1, 2).forEach(id -> group.start(id, NewRelease.class));
-        group.start(3);
-        group.awaitLevel();
+        group.startAll();
+        List.of(0, 1, 2).forEach(this::upgrade);
         Client client = client();
         assertEquals(UNKNOWN, send(client, "bonus"));
         assertContains(
