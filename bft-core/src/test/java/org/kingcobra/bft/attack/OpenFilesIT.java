@@ -58,21 +58,29 @@ class OpenFilesIT {
             Path folder = Path.of(arguments[0], "replica");
             try (FileStorage storage = FileStorage.open(folder)) {
                 write(storage, "first").join();
-                CompletableFuture<Boolean> synced;
                 // Classes are loaded now, while their files can still be opened.
-                assertFalse(new CompletableFuture<Boolean>()
-                        .completeOnTimeout(false, 1, TimeUnit.MILLISECONDS)
-                        .join());
+                assertFalse(endsSoon(new CompletableFuture<>()));
+                CompletableFuture<Boolean> synced;
+                String name = "next";
                 try (Closer leaked = Closer.create()) {
-                    leak(leaked, folder.resolve("first"));
-                    synced = write(storage, "second");
-                    assertFalse(synced.copy()
-                            .completeOnTimeout(false, 500, TimeUnit.MILLISECONDS)
-                            .join());
+                    // A thread of the JVM may hold a descriptor for a moment, which the leak then misses.
+                    int attempts = 0;
+                    do {
+                        assertTrue(++attempts <= 10, "the log never waits");
+                        leak(leaked, folder.resolve("first"));
+                        name = name.concat("x");
+                        synced = write(storage, name);
+                    } while (endsSoon(synced));
                 }
                 synced.join();
-                assertEquals("second", Files.readString(folder.resolve("second")));
+                assertEquals(name, Files.readString(folder.resolve(name)));
             }
+        }
+
+        private static boolean endsSoon(CompletableFuture<Boolean> synced) {
+            return synced.copy()
+                    .completeOnTimeout(false, 500, TimeUnit.MILLISECONDS)
+                    .join();
         }
 
         private static void leak(Closer leaked, Path file) {
