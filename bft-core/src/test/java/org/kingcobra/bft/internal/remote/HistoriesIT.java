@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +27,7 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.backup.StoredGroup;
@@ -88,7 +90,11 @@ class HistoriesIT {
     void aSecondHistoryReplacesNeitherTheTrueFolderNorAClientsView() throws Exception {
         group.start(0, 1, 2, 3);
         Client early = Clients.connect(group.config, Identities.wellKnown("bob"), IMPATIENT);
-        early.awaitConnected();
+        // Its timeout is meant for the lost command. Four handshakes may take longer.
+        Awaitility.await()
+                .atMost(LoopbackGroup.WAIT)
+                .ignoreException(NotSentException.class)
+                .untilAsserted(early::awaitConnected);
         write("true", 3);
         Digest first = status().history().orElseThrow();
         stopAll(3);
