@@ -23,6 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
@@ -138,7 +139,9 @@ class OpenFilesIT {
         GroupConfig config = GroupConfig.create(folder, List.of(address), GroupConfig.Rules.forHeap(128 << 20));
         Digest group = config.genesis().groupId();
         Process replica = start(LoneReplica.class, folder);
-        try (Client honest = Clients.connect(config, Identities.generate());
+        // The client's first wait includes the start of the replica's JVM.
+        ClientOptions patient = ClientOptions.DEFAULT.withTimeouts(1_000, (int) AttackedGroup.TIMEOUT.toMillis());
+        try (Client honest = Clients.connect(config, Identities.generate(), patient);
                 Closer closer = Closer.create()) {
             honest.awaitConnected();
             List<Intruder> idle = new ArrayList<>();
