@@ -8,9 +8,11 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +105,15 @@ public class StoredGroupIT {
             MacClient mint = new MacClient(group.client(MINT));
             IntStream.range(0, 300)
                     .forEach(i -> mint.mint(1, 1_100, ALICE).join().orThrow());
+            // An answer needs two replicas only, and one that lags has no archive file yet.
+            long last = IntStream.range(0, 4)
+                    .mapToLong(id -> group.status(id).sequence())
+                    .max()
+                    .orElseThrow();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> IntStream.range(0, 4)
+                            .allMatch(id -> group.status(id).sequence() >= last));
         }
         for (int replicaId = 0; replicaId < 3; replicaId++) {
             Path file = onlyArchiveFile(replicaId);
