@@ -23,6 +23,8 @@ import org.kingcobra.sim.junit.SimTest;
 /** Retained events in groups with faulty replicas. */
 @Timeout(300)
 class RetainedEventsIT {
+    private static final int ROUNDS_MAX = 2_000;
+
     record Ring(String door) implements Command<Long> {}
 
     record Rang(long number, String door) {}
@@ -53,7 +55,10 @@ class RetainedEventsIT {
                 Client client = faulty.group().client(Identities.generate());
                 EventFollower<Rang> follower = EventFollower.of(client, "bell", Rang.class)) {
             faulty.begin(2, behaviour);
-            for (int round = 0; round < 10; round++) {
+            // The other three may finish ten rounds before the faulty replica has had anything to send.
+            for (int round = 0;
+                    round < 10 || (round < ROUNDS_MAX && !faulty.acted().containsKey(behaviour));
+                    round++) {
                 List<Rang> published = new ArrayList<>();
                 for (String door : List.of("front", "back")) {
                     published.add(new Rang(client.call(new Ring(door)), door));
