@@ -99,6 +99,11 @@ public class RollingUpgradeIT {
                         .toArray(String[]::new));
     }
 
+    /** A single status may catch a replica that is a batch behind, or that answers late. */
+    private CommandRun statusOnceReady() {
+        return run("status", "--wait", Long.toString(WAIT.toSeconds()));
+    }
+
     private static void assertContains(String expected, String text) {
         assertTrue(text.contains(expected), text);
     }
@@ -125,7 +130,7 @@ public class RollingUpgradeIT {
         List.of(0, 1, 2).forEach(this::upgrade);
         assertContains(
                 "2 runs 1-2, 3 runs 1; version 2 waits for replica 3",
-                run("status").out());
+                statusOnceReady().out());
         int refusedAtLeast = bonuses.size();
         upgrade(3);
         await().atMost(WAIT)
@@ -142,7 +147,7 @@ public class RollingUpgradeIT {
         assertEquals(counting(adds.size()), adds);
         group.awaitEqual();
         assertEquals(List.of(), client.faults());
-        CommandRun status = run("status");
+        CommandRun status = statusOnceReady();
         assertContains("service shop: version 2 in force", status.out());
         assertEquals(ExitCode.OK, status.status(), status.out());
         for (int id = 0; id < ProcessGroup.REPLICAS; id++) {
