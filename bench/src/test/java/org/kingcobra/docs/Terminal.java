@@ -8,12 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** One Bash process, which keeps its folder, variables, functions and background jobs from one block to the next. */
 final class Terminal implements AutoCloseable {
     private static final Duration BLOCK_TIME_MAX = Duration.ofMinutes(10);
+
+    /** Bash reports a killed background job whenever it notices, which may be during a later block. */
+    private static final Pattern JOB_NOTICE = Pattern.compile("(?m)^.*: line \\d+: +\\d+ (Killed|Terminated) .*\n");
 
     /** A block's standard output and error, and whether any of its commands has ended with a status other than 0. */
     record Result(String output, boolean failed) {}
@@ -64,7 +68,9 @@ final class Terminal implements AutoCloseable {
                     "these lines did not end:\n" + lines + Files.readString(block.resolve("output")), e);
         }
         folder = Path.of(Files.readString(block.resolve("folder")).strip());
-        return new Result(Files.readString(block.resolve("output")), Files.exists(block.resolve("failed")));
+        String output =
+                JOB_NOTICE.matcher(Files.readString(block.resolve("output"))).replaceAll("");
+        return new Result(output, Files.exists(block.resolve("failed")));
     }
 
     /** Kills the shell and all that it has started. */
