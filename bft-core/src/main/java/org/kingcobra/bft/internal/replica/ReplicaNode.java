@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
@@ -36,6 +37,8 @@ import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.Page;
 
 /**
  * One replica. It joins ordering, execution, checkpoints, state transfer and the log. Events come in through its
@@ -56,7 +59,7 @@ public final class ReplicaNode {
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
 
-    /** Decisions that wait for archive files. */
+    /** Decisions that wait for lost pages or archive files, or for space on the disk. */
     private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -79,6 +82,9 @@ public final class ReplicaNode {
     /** The log's position when this incarnation became a member; empty while it is none. */
     private OptionalLong joinedAt = OptionalLong.empty();
 
+    /** The snapshot from the disk, until {@link #start}. */
+    private Optional<Snapshot> booted;
+
     private BatchExecutor executor;
     private long nextTransferMicros = Long.MIN_VALUE;
     private boolean isSyncing;
@@ -99,6 +105,9 @@ public final class ReplicaNode {
 
         log.map(ReplicaLog::archive).ifPresent(executor.archive()::keepIn);
 
+        log.map(ReplicaLog::pages).ifPresent(executor.archive()::keepPagesIn);
+        log.ifPresent(kept -> kept.keepPages(this::forEachPageInUse));
+        booted = boot.snapshot();
         Replica self = config.replica();
         Validation validation = config.validation().apply(() -> executor);
         order = new OrderingReplica(
@@ -135,6 +144,8 @@ public final class ReplicaNode {
         if (!order.takesPart()) {
             performTransfer(transfer.start(nowMicros));
         }
+        booted.ifPresent(own -> performTransfer(transfer.complete(own, nowMicros)));
+        booted = Optional.empty();
         handle(new Event.Tick());
     }
 
@@ -159,7 +170,7 @@ public final class ReplicaNode {
     /** A message of state transfer from an authenticated peer. */
     public void receive(int from, TransferMessage message, long atMicros) {
         nowMicros = clock.at(atMicros);
-        if (!barrier.isStuck()) {
+        if (!barrier.isStuck() && (!(message instanceof TransferMessage.FoundChunk) || hasSpaceForPages())) {
             reconfiguring.receive(from, message, nowMicros);
             performTransfer(transfer.received(from, message, nowMicros));
             run();
@@ -249,6 +260,7 @@ public final class ReplicaNode {
             run();
         } else {
             digestSomePages();
+            log.ifPresent(kept -> kept.pages().scrub(nowMicros, io::damaged));
             performTransfer(transfer.tick(nowMicros));
             handle(new Event.Tick());
         }
@@ -263,7 +275,7 @@ public final class ReplicaNode {
     /** Stops the replica cleanly, and marks its log as holding every vote that it has sent. No event may follow. */
     public void stop() {
         if (!barrier.isStuck()) {
-            log.ifPresent(ReplicaLog::finishCheckpoint);
+            log.filter(kept -> kept.pages().failure().isEmpty()).ifPresent(ReplicaLog::finishCheckpoint);
             log.ifPresent(kept -> kept.vouch(true));
         }
     }
@@ -313,12 +325,23 @@ public final class ReplicaNode {
                 order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.snapshots());
     }
 
-    /**
-     * The memory for pages of old checkpoints that have changed since, in bytes. This inspects every page, so call it
-     * seldom.
-     */
-    public long copiedBytes() {
-        return checkpoints.copiedBytes(transfer.donatedPages());
+    /** After an {@link ArchiveException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
+    public boolean needsRestart() {
+        return executor.archive().hasLost() || pageFailure().isPresent();
+    }
+
+    private Optional<ArchiveException> pageFailure() {
+        return log.flatMap(kept -> kept.pages().failure());
+    }
+
+    private boolean hasSpaceForPages() {
+        return log.isEmpty() || log.get().flushPages();
+    }
+
+    private void forEachPageInUse(Consumer<Page> action) {
+        executor.forEachStoredPage(action);
+        checkpoints.forEachPage(action);
+        transfer.forEachPage(action);
     }
 
     /** The newest certificate here that holds a signature of this peer, for the peer's {@link #hasForgotten}. */
@@ -440,6 +463,9 @@ public final class ReplicaNode {
     }
 
     private void run() {
+        pageFailure().ifPresent(lost -> {
+            throw lost;
+        });
         order.freshness().at(clock.shellMicros());
         if (!linkChanges.isEmpty() && !barrier.isStuck()) {
             events.addAll(linkChanges.values());
@@ -543,7 +569,7 @@ public final class ReplicaNode {
     }
 
     private void executeDeferred() {
-        while (!deferred.isEmpty() && transfer.hasArchive()) {
+        while (!deferred.isEmpty() && transfer.hasArchive() && hasSpaceForPages()) {
             execute(deferred.remove());
         }
     }
@@ -580,6 +606,7 @@ public final class ReplicaNode {
      */
     private Execution apply(DecidedBatch batch) {
         Execution execution = executor.apply(batch);
+        schedule.flushed(executor.flushedBytes());
         if (schedule.isDue(batch.sequence(), executor::changedAt)) {
             schedule.taken(batch.sequence(), checkpoints.freeze(executor));
         } else if (config.order().mayCheckpointAt(batch.sequence())) {

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.common.primitives.Ints;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +105,11 @@ public record ReplicaSetup(
         int copies = options.folder().isPresent() ? replicas : 1;
         EngineSettings settings = options.settings();
         return rulesForHeap(
-                heapBytes / replicas, heapBytes / copies, settings.batchEnvelopesMax(), settings.envelopeBytesMax());
+                heapBytes / replicas,
+                heapBytes / copies,
+                settings.batchEnvelopesMax(),
+                settings.envelopeBytesMax(),
+                options.folder().isPresent());
     }
 
     /**
@@ -114,11 +119,11 @@ public record ReplicaSetup(
      * @param batchHeapBytes the heap for one copy of the batches, which replicas in one JVM may share
      */
     public static GroupConfig.Rules rulesForHeap(
-            long replicaHeapBytes, long batchHeapBytes, int batchEnvelopesMax, int envelopeBytesMax) {
+            long replicaHeapBytes, long batchHeapBytes, int batchEnvelopesMax, int envelopeBytesMax, boolean isOnDisk) {
         int window = OrderSettings.DEFAULT.window();
         long batches = batchHeapBytes / KEPT_BATCHES_SHARE / envelopeBytesMax;
         int checkpointInterval = (int) Math.max(window, Math.min(CHECKPOINT_INTERVAL_MAX, (batches - window) / 2));
-        ExecutionLimits limits = new ExecutionLimits(window, checkpointInterval).withinHeap(replicaHeapBytes);
+        ExecutionLimits limits = new ExecutionLimits(window, checkpointInterval).withinHeap(replicaHeapBytes, isOnDisk);
         return new GroupConfig.Rules(
                 window,
                 checkpointInterval,
@@ -126,7 +131,8 @@ public record ReplicaSetup(
                 Math.toIntExact(limits.rememberedBytesMax()),
                 limits.pageBytes(),
                 batchEnvelopesMax,
-                envelopeBytesMax);
+                envelopeBytesMax,
+                Ints.saturatedCast(Math.max(1, limits.storedBytesMax() >> 20)));
     }
 
     ExecutionLimits limits() {

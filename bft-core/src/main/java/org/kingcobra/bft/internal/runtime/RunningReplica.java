@@ -633,12 +633,12 @@ public final class RunningReplica implements ReplicaHandle {
             }
         }
 
-        /** A batch has met a lost archive file and is half executed. The replica starts from its disk, and fetches the file first. */
+        /** A page or an archive file is lost, and a batch may be half executed. The replica starts from its disk, and mends that first. */
         private void reboot(ArchiveException cause) {
-            if (!node.host().archive().hasLost()) {
+            if (!node.needsRestart()) {
                 throw cause; // The device has failed, so another start would fail too.
             }
-            LOG.warn("replica {} starts again from its log: {}", replicaId, cause.getMessage());
+            damaged("starts again from its log: " + cause.getMessage());
             node.stop();
             Boot start = disk.start(config);
             start.repairs().forEach(this::damaged);

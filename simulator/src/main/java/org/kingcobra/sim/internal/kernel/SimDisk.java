@@ -159,6 +159,15 @@ public final class SimDisk implements Storage {
     }
 
     @Override
+    public ByteString read(String file, int offset, int length) {
+        Writes write = written.getOrDefault(file, Writes.NONE);
+        while (write.before != null && write.before.size > offset) {
+            write = write.before;
+        }
+        return ArchiveStore.slice(write.last, offset - (write.size - write.last.size()), length);
+    }
+
+    @Override
     public Outcome archive(String file, ByteString bytes) {
         if (!takesWrites()) {
             return full ? Outcome.NO_SPACE : Outcome.FAILED;

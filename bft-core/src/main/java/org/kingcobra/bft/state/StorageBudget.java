@@ -1,0 +1,72 @@
+package org.kingcobra.bft.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * The bytes that the maps, events and request ids of all services may store together. The heap holds an index of them, or without
+ * a folder the bytes themselves. So the group's rules derive this budget from the heap. Services do not use this class.
+ */
+public final class StorageBudget {
+    /**
+     * The stored bytes of one service.
+     *
+     * @param capacityBytes its own limit, or the group's if that is lower
+     */
+    public record Usage(long bytes, long capacityBytes) {}
+
+    private record User(StateSpace space, String name, LongSupplier bytes, LongSupplier capacityBytes) {}
+
+    private final List<User> users = new ArrayList<>();
+    private long bytesMax = Long.MAX_VALUE;
+
+    StorageBudget() {}
+
+    /** For the executor: sets the budget, before the first batch. */
+    public void limitTo(long bytes) {
+        bytesMax = bytes;
+    }
+
+    /** The whole budget. */
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    /**
+     * Counts a part of a service's state from the moment at which the service is in force.
+     *
+     * @param suffix follows the service's name in {@link #usage}
+     * @param bytes reads replicated state in the heap, and counts no work
+     */
+    public void register(StateSpace space, String suffix, LongSupplier bytes, LongSupplier capacityBytes) {
+        users.add(new User(space, space.name() + suffix, bytes, capacityBytes));
+    }
+
+    /** The bytes that all services store. */
+    public long usedBytes() {
+        long used = 0;
+        for (User user : users) {
+            used += user.space.isInForce() ? user.bytes.getAsLong() : 0;
+        }
+        return used;
+    }
+
+    /** The rest of the budget. It may be negative, because timers and migrations are never refused. */
+    public long freeBytes() {
+        return bytesMax - usedBytes();
+    }
+
+    /** The parts in force, by their names. */
+    public SortedMap<String, Usage> usage() {
+        SortedMap<String, Usage> usage = new TreeMap<>();
+        users.stream()
+                .filter(user -> user.space.isInForce())
+                .forEach(user -> usage.put(
+                        user.name,
+                        new Usage(user.bytes.getAsLong(), Math.min(bytesMax, user.capacityBytes.getAsLong()))));
+        return usage;
+    }
+}
