@@ -112,7 +112,7 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
         return Iterators.size(iterator());
     }
 
-    /** Removes these entries. One command can remove about 3,000. */
+    /** Removes these entries. One command can remove about 8,000. */
     public void clear() {
         stored().forEachRemaining(source()::remove);
     }

@@ -5,19 +5,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.kingcobra.bft.model.Usage;
 
 /**
  * The bytes that the maps, events and request ids of all services may store together. The heap holds an index of them, or without
  * a folder the bytes themselves. So the group's rules derive this budget from the heap. Services do not use this class.
  */
 public final class StorageBudget {
-    /**
-     * The stored bytes of one service.
-     *
-     * @param capacityBytes its own limit, or the group's if that is lower
-     */
-    public record Usage(long bytes, long capacityBytes) {}
-
     private record User(StateSpace space, String name, LongSupplier bytes, LongSupplier capacityBytes) {}
 
     private final List<User> users = new ArrayList<>();
@@ -59,7 +53,7 @@ public final class StorageBudget {
         return bytesMax - usedBytes();
     }
 
-    /** The parts in force, by their names. */
+    /** The parts in force, by their names. No capacity is larger than the budget. */
     public SortedMap<String, Usage> usage() {
         SortedMap<String, Usage> usage = new TreeMap<>();
         users.stream()

@@ -37,7 +37,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class IdempotencyServiceTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity BOB = ServiceHarness.identity("bob");
-    private static final Duration RETENTION = IdempotencyService.DEFAULT_RETENTION;
+    private static final Duration RETENTION = Duration.ofMinutes(10);
     private static final Duration STEP = Duration.ofSeconds(10);
     private static final long BUDGET_BYTES = 30_000;
 
@@ -218,7 +218,7 @@ class IdempotencyServiceTest {
         AtomicInteger runs = new AtomicInteger();
         group = unjournaled((command, context) -> Reply.done("run " + runs.incrementAndGet()));
         List<ByteString> commands = IntStream.range(0, 4_096)
-                .mapToObj(i -> NamedRequest.payloadOf(count("i" + i, "")))
+                .mapToObj(i -> NamedRequest.payloadOf(count("i" + i, "x".repeat(900))))
                 .toList();
         long done = group.executeTogether(ALICE, NamedRequest.TAG, commands).stream()
                 .filter(Reply::isDone)

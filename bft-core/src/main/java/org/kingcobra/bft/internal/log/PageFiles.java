@@ -27,6 +27,8 @@ public final class PageFiles implements PageStore {
     /** A file ends at this size, or with a snapshot. */
     static final int FILE_BYTES = 64 << 20;
 
+    private static final int UNWRITTEN_PAGES_MAX = 64;
+
     /** One step of scrubbing verifies this many pages, in about 4 ms. */
     private static final int SCRUBBED_PAGES = 64;
 
@@ -84,6 +86,11 @@ public final class PageFiles implements PageStore {
             unwritten.remove();
         }
         return true;
+    }
+
+    /** Whether so many pages wait for space that the replica must neither execute nor download. */
+    boolean isBackedUp() {
+        return !flush() && unwritten.size() >= UNWRITTEN_PAGES_MAX;
     }
 
     /** Writes a page to the newest file, even if an older one has it. All later reads go there. */
@@ -164,6 +171,7 @@ public final class PageFiles implements PageStore {
             }
             stored.isMarked = false;
         }
+        unwritten.removeIf(stored -> stored.waiting == null);
         openFile = unused.contains(lastFile) ? null : openFile;
         fileBytes.keySet().removeAll(unused);
         return unused.stream().map(PageFiles::name).toList();

@@ -182,9 +182,9 @@ public final class ReplicaLog {
         pagesInUse = inUse;
     }
 
-    /** Whether all pages have found space. If not, the log frees what it can. */
-    public boolean flushPages() {
-        if (pages().flush()) {
+    /** Whether further pages may be stored. If too many wait for space, the log frees what it can. */
+    public boolean takesPages() {
+        if (!pages().isBackedUp()) {
             return true;
         }
         freeSpace();

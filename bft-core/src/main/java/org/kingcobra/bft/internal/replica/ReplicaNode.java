@@ -335,7 +335,7 @@ public final class ReplicaNode {
     }
 
     private boolean hasSpaceForPages() {
-        return log.isEmpty() || log.get().flushPages();
+        return log.isEmpty() || log.get().takesPages();
     }
 
     private void forEachPageInUse(Consumer<Page> action) {

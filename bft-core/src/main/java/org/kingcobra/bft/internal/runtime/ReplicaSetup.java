@@ -21,14 +21,12 @@ import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 /**
  * The settings and resources of one replica, which outlast its restarts. Both kinds of group derive them here, from the group's
  * rules and the {@link EngineSettings}.
- *
- * @param inboxBytes the capacity of each queue of the {@link Inbox}
  */
 public record ReplicaSetup(
         GroupRecord group,
         List<Mount> mounts,
         OrderSettings order,
-        long inboxBytes,
+        HeapShares heap,
         ReplicaDisk disk,
         SignatureCheck signatures) {
     /** A checkpoint digests every page that changed, which under random writes is the whole state. */
@@ -48,7 +46,7 @@ public record ReplicaSetup(
                 group,
                 mounts,
                 orderSettings(group.rules(), settings),
-                heap.verified(),
+                heap,
                 new ReplicaDisk(folder, settings.formatVersion()),
                 signatures);
     }
@@ -135,11 +133,20 @@ public record ReplicaSetup(
                 Ints.saturatedCast(Math.max(1, limits.storedBytesMax() >> 20)));
     }
 
+    /** The capacity of each queue of the {@link Inbox}. */
+    long inboxBytes() {
+        return heap.verified();
+    }
+
+    HeapCheck heapCheck() {
+        return new HeapCheck(heap, limits());
+    }
+
     ExecutionLimits limits() {
         return GroupRecord.hostRules(group.rules());
     }
 
     ReplicaSetup withMounts(List<Mount> newMounts) {
-        return new ReplicaSetup(group, newMounts, order, inboxBytes, disk, signatures);
+        return new ReplicaSetup(group, newMounts, order, heap, disk, signatures);
     }
 }

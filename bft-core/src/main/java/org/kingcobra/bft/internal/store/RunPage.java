@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.WorkMeter;
 
 /** One page of a {@link SortedRun}, which is read block by block. No read returns bytes that were not verified. */
 final class RunPage {
@@ -12,21 +13,26 @@ final class RunPage {
 
     /** The last few blocks that one map has read. They serve queues and hot keys, and the operating system caches the rest. */
     static final class Cache {
-        private static final int SLOTS = 16;
+        private static final int SLOTS = 32;
         private static final int BLOCK_BYTES_MAX = 8 << 10;
 
-        private record Cached(RunPage page, int number, Block block) {}
+        private record Cached(RunPage page, int number, Block block, long command) {}
 
         private final @Nullable Cached[] slots = new @Nullable Cached[SLOTS];
 
-        Block get(RunPage page, int number) {
-            int slot = Math.floorMod(page.page.hashCode() + number, SLOTS);
+        /** A block is free only if the same command has brought it here. All other contents differ between replicas. */
+        Block get(RunPage page, int number, WorkMeter work) {
+            int slot = Math.floorMod(page.page.digest().bytes().byteAt(0) + number, SLOTS);
             Cached found = slots[slot];
-            if (found == null || found.page != page || found.number != number) {
-                found = new Cached(page, number, page.read(number));
-                slots[slot] = found.block.bytes.length <= BLOCK_BYTES_MAX ? found : null;
+            Cached hit = found != null && found.page == page && found.number == number ? found : null;
+            if (hit != null && hit.command == work.command()) {
+                return hit.block;
             }
-            return found.block;
+            Block block = hit != null ? hit.block : page.read(number);
+            work.count((long) BLOCK_STEPS + block.bytes.length / BLOCK_BYTES_PER_STEP);
+            slots[slot] =
+                    block.bytes.length <= BLOCK_BYTES_MAX ? new Cached(page, number, block, work.command()) : null;
+            return block;
         }
     }
 
@@ -74,10 +80,9 @@ final class RunPage {
         return new PageIndex(new Block(entries), new RunSizes(journal.pageBytes()).blockBytes());
     }
 
-    /** Counts the work whether or not the block is cached, because the caches of replicas differ. */
+    /** Reads a block, and counts the work. */
     Block block(int number) {
-        journal.work().count((long) BLOCK_STEPS + index().size(number) / BLOCK_BYTES_PER_STEP);
-        return cache.get(this, number);
+        return cache.get(this, number, journal.work());
     }
 
     /** On a wrong checksum: read the whole page, which throws unless it has its digest. */

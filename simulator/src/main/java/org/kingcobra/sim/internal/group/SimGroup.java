@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Crashed;
@@ -134,6 +135,12 @@ final class SimGroup {
     void guard(int replicaId, SimReplica replica, Runnable action) {
         try {
             action.run();
+        } catch (ArchiveException lost) {
+            if (replica == replicas.get(replicaId) && replica.stopForRestart()) {
+                reboot(replicaId);
+            } else {
+                stop(replicaId, replica, lost.toString());
+            }
         } catch (BrokenInvariantError bug) {
             stop(replicaId, replica, String.valueOf(bug.getMessage()));
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
@@ -301,6 +308,20 @@ final class SimGroup {
         setAmnesiac(replicaId);
         replicas.get(replicaId).start(Optional.of(reason));
         publish(new Restarted(nowMicros(), replicaId, DiskOutcome.KILLED));
+    }
+
+    /** The replica has closed its log in good order, and starts again within its process. */
+    private void reboot(int replicaId) {
+        reach(Mark.PAGE_DAMAGED);
+        endReplica(replicaId);
+        disks.get(replicaId).settle();
+        disks.get(replicaId).apply(DiskOutcome.KILLED);
+        after(0, () -> {
+            if (replicas.get(replicaId).isCrashed()) {
+                startReplica(replicaId);
+                publish(new Restarted(nowMicros(), replicaId, DiskOutcome.KILLED));
+            }
+        });
     }
 
     private void endReplica(int replicaId) {
