@@ -90,7 +90,7 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
 
     /** The values in the order of this range, as a lazy stream. */
     public Stream<V> values() {
-        return entries().map(Map.Entry::getValue);
+        return Streams.stream(Iterators.transform(stored(), source()::readValue));
     }
 
     /** The first entry; empty if the range has none. */
@@ -127,6 +127,11 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
 
         /** Presents an entry, and counts the work. */
         Map.Entry<K, V> read(Map.Entry<SortKey, ByteString> stored);
+
+        /** As {@link #read}, for a caller that needs no key. */
+        default V readValue(Map.Entry<SortKey, ByteString> stored) {
+            return read(stored).getValue();
+        }
 
         void remove(Map.Entry<SortKey, ByteString> stored);
     }

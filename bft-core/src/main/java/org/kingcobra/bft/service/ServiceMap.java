@@ -392,8 +392,14 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
 
         @Override
         public Map.Entry<K, V> read(Map.Entry<SortKey, ByteString> stored) {
+            V value = readValue(stored);
+            return Map.entry(keyCodec.decode(stored.getKey()), value);
+        }
+
+        @Override
+        public V readValue(Map.Entry<SortKey, ByteString> stored) {
             work().spend(stepsToRead(stored.getKey()));
-            return Map.entry(keyCodec.decode(stored.getKey()), valueOf(parse(stored.getValue())));
+            return valueOf(parse(stored.getValue()));
         }
 
         @Override

@@ -29,8 +29,8 @@ public final class Page {
         }
 
         /** See {@link Page#unverified}. */
-        default ByteString unverified(int offset, int length) {
-            return bytes().substring(offset, offset + length);
+        default byte[] unverified(int offset, int length) {
+            return bytes().substring(offset, offset + length).toByteArray();
         }
 
         /** See {@link Page#isLost}. */
@@ -103,9 +103,11 @@ public final class Page {
                         .bytes();
     }
 
-    /** Some bytes of the page. If they come from a disk, they may be damaged or too few, so the caller must check them. */
-    public ByteString unverified(int offset, int length) {
-        return source != null ? source.unverified(offset, length) : bytes().substring(offset, offset + length);
+    /** A copy of some bytes of the page. If they come from a disk, they may be damaged or too few, so the caller must check them. */
+    public byte[] unverified(int offset, int length) {
+        return source != null
+                ? source.unverified(offset, length)
+                : bytes().substring(offset, offset + length).toByteArray();
     }
 
     /** Whether the disk is known to have lost the bytes. Reading them throws an {@link ArchiveException} until a peer has sent them. */

@@ -19,7 +19,7 @@ import org.kingcobra.bft.state.PageStore;
 record FilePage(Path path, FileChannel file, long position, int size, Digest digest) implements Page.Source {
     @Override
     public ByteString bytes() {
-        ByteString bytes = unverified(0, size);
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(unverified(0, size));
         if (!Digest.of(bytes).equals(digest)) {
             throw new ArchiveException(path + " has changed while it was read: check the disk", null);
         }
@@ -27,7 +27,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
     }
 
     @Override
-    public ByteString unverified(int offset, int length) {
+    public byte[] unverified(int offset, int length) {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         try {
             int read = 0;
@@ -37,7 +37,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
         } catch (IOException e) {
             throw new ArchiveException("cannot read " + path + ": " + e, e);
         }
-        return UnsafeByteOperations.unsafeWrap(bytes.array(), 0, bytes.position());
+        return bytes.array();
     }
 
     /** Takes the pages that a reader's replay writes. The first few stay in the heap, and the others go to a temporary file. */

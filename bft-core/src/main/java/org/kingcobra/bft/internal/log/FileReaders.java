@@ -1,12 +1,11 @@
 package org.kingcobra.bft.internal.log;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.kingcobra.bft.state.Journal;
@@ -27,7 +26,7 @@ final class FileReaders {
     }
 
     /** As {@link Storage#read(String, int, int)}. It throws an {@link UncheckedIOException} if the device fails. */
-    synchronized ByteString read(String file, int offset, int length) {
+    synchronized byte[] read(String file, int offset, int length) {
         try {
             RandomAccessFile in = opened(file);
             // A length from a damaged file must not exhaust the heap.
@@ -37,10 +36,10 @@ final class FileReaders {
             for (int read = 0; read >= 0 && size < bytes.length; size += Math.max(0, read)) {
                 read = in.read(bytes, size, bytes.length - size);
             }
-            return UnsafeByteOperations.unsafeWrap(bytes, 0, size);
+            return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
         } catch (IOException e) {
             if (Files.notExists(folder.resolve(file))) {
-                return ByteString.EMPTY;
+                return new byte[0];
             }
             throw new UncheckedIOException("expected to read " + folder.resolve(file) + ": " + e, e);
         } finally {

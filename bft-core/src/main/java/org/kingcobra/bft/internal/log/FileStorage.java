@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition hasWork = lock.newCondition();
     private final Condition hasWritten = lock.newCondition();
-    private final TreeMap<String, Content> files = new TreeMap<>();
+    private final Map<String, Content> files = new LinkedHashMap<>();
     private final Set<Content> withQueuedPages = new LinkedHashSet<>();
     private List<Task> queue = new ArrayList<>();
     private List<Waiting> syncs = new ArrayList<>();
@@ -324,16 +325,17 @@ public final class FileStorage implements Storage, AutoCloseable {
 
     /** The read never waits for the writing thread. */
     @Override
-    public ByteString read(String file, int offset, int length) {
+    public byte[] read(String file, int offset, int length) {
         lock.lock();
         try {
             Content content = files.get(file);
             if (content == null) {
-                return ByteString.EMPTY;
+                return new byte[0];
             }
             Map.Entry<Long, ByteString> piece = content.queued.floorEntry((long) offset);
             if (piece != null) {
-                return ArchiveStore.slice(piece.getValue(), (int) (offset - piece.getKey()), length);
+                return ArchiveStore.slice(piece.getValue(), (int) (offset - piece.getKey()), length)
+                        .toByteArray();
             }
         } finally {
             lock.unlock();

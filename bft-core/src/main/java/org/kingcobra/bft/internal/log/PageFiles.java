@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.log;
 
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -241,7 +242,7 @@ public final class PageFiles implements PageStore {
         /** A damaged page counts as lost from now on. */
         Optional<ByteString> verified() {
             if (location != null) {
-                ByteString bytes = unverified(0, location.bytes);
+                ByteString bytes = UnsafeByteOperations.unsafeWrap(unverified(0, location.bytes));
                 if (Digest.of(bytes).equals(digest)) {
                     return Optional.of(bytes);
                 }
@@ -252,9 +253,9 @@ public final class PageFiles implements PageStore {
         }
 
         @Override
-        public ByteString unverified(int offset, int length) {
+        public byte[] unverified(int offset, int length) {
             if (location == null) {
-                return bytes().substring(offset, offset + length);
+                return bytes().substring(offset, offset + length).toByteArray();
             }
             try {
                 return storage.read(file, location.offset + offset, length);

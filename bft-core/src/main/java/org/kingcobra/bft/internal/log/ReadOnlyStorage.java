@@ -59,7 +59,7 @@ public final class ReadOnlyStorage implements Storage {
     }
 
     @Override
-    public ByteString read(String file, int offset, int length) {
+    public byte[] read(String file, int offset, int length) {
         return readers.read(file, offset, (int) Math.min(length, fileBytesMax));
     }
 

@@ -38,8 +38,8 @@ public interface Storage {
     ByteString read(String file);
 
     /** At most {@code length} bytes of one append to a page file, written or still queued. Fewer if it ends earlier, and none if it is missing. */
-    default ByteString read(String file, int offset, int length) {
-        return ArchiveStore.slice(read(file), offset, length);
+    default byte[] read(String file, int offset, int length) {
+        return ArchiveStore.slice(read(file), offset, length).toByteArray();
     }
 
     /**

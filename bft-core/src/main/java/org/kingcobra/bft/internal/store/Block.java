@@ -117,7 +117,7 @@ final class Block {
     }
 
     int compare(int entry, SortKey key) {
-        return Arrays.compareUnsigned(bytes, keyStart(entry), keyEnd(entry), key.bytes, 0, key.size());
+        return key.orderOf(bytes, keyStart(entry), keyEnd(entry));
     }
 
     int compare(int entry, Block other, int otherEntry) {

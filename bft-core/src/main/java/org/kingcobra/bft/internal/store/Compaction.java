@@ -111,7 +111,7 @@ public final class Compaction {
     private void perform(Job job) {
         RunMap map = job.map;
         KeyRange range = job.range;
-        if (!map.has(range)) {
+        if (range.isReplaced) {
             return; // A neighbour has joined it.
         }
         int outgrown = outgrownRuns(range, range.bufferBytes());

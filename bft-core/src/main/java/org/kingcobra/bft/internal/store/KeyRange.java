@@ -64,6 +64,12 @@ final class KeyRange {
 
     final TreeMap<SortKey, Buffered> buffer = new TreeMap<>();
 
+    /** Whether the range has left its map. */
+    boolean isReplaced;
+
+    /** It grows with each change of the buffer. */
+    long writes;
+
     private Live live;
     private long bufferBytes;
     private @Nullable Page head;
@@ -120,6 +126,7 @@ final class KeyRange {
         Buffered old = entry == null ? buffer.remove(key) : buffer.put(key, entry);
         bufferBytes += entry == null ? 0 : Block.sizeOf(key, entry.value);
         bufferBytes -= old == null ? 0 : Block.sizeOf(key, old.value);
+        writes++;
         live = after;
         head = null;
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.WorkMeter;
 
-/** Reads a {@link RunMap} in order. It asks the buffer anew for each entry, so it sees writes that come in between. */
+/** Reads a {@link RunMap} in order. It sees the writes that come between two entries. */
 final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
     private static final int TOMBSTONE_STEPS = 4;
 
@@ -27,6 +27,11 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
     private @Nullable KeyRange range;
     private @Nullable MergedRuns runs;
 
+    /** The next entry of the buffer, as of this number of writes. */
+    private Map.@Nullable Entry<SortKey, KeyRange.Buffered> buffered;
+
+    private long seenWrites;
+
     MapCursor(RunMap map, KeyBounds bounds, boolean isReversed, WorkMeter work) {
         this.map = map;
         this.bounds = bounds;
@@ -38,7 +43,7 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
 
     @Override
     protected Map.@Nullable Entry<SortKey, ByteString> computeNext() {
-        if (range == null || !map.has(range)) {
+        if (range == null || range.isReplaced) {
             enter(position == null ? map.ranges.lastEntry().getValue() : map.rangeOf(position));
         }
         while (range != null) {
@@ -66,6 +71,7 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
     private void enter(@Nullable KeyRange next) {
         range = next;
         runs = null;
+        seenWrites = -1;
     }
 
     private void pass(SortKey key) {
@@ -90,8 +96,12 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
         while (stored != null && !isAhead(stored.block.compare(stored.entry, from))) {
             stored = runs.step();
         }
-        Map.Entry<SortKey, KeyRange.Buffered> buffered =
-                direction > 0 ? within.buffer.tailMap(from, !isPassed).firstEntry() : within.buffer.lowerEntry(from);
+        if (seenWrites != within.writes || (buffered != null && !isAhead(buffered.getKey()))) {
+            seenWrites = within.writes;
+            buffered = direction > 0
+                    ? within.buffer.tailMap(from, !isPassed).firstEntry()
+                    : within.buffer.lowerEntry(from);
+        }
         if (stored == null
                 || (buffered != null && direction * stored.block.compare(stored.entry, buffered.getKey()) >= 0)) {
             pass(requireNonNull(buffered).getKey());

@@ -108,12 +108,19 @@ final class PageIndex {
 
     /** Compares a block's first key with another, by their first {@value #FENCE_BYTES_MAX} bytes. */
     int compareFence(int block, SortKey key) {
-        return Arrays.compareUnsigned(
-                fences,
-                fenceStarts[block],
-                fenceStarts[block + 1],
-                key.bytes,
-                0,
-                Math.min(FENCE_BYTES_MAX, key.size()));
+        long word = fenceWord(block);
+        return word != key.word
+                ? Long.compareUnsigned(word, key.word)
+                : Arrays.compareUnsigned(
+                        fences,
+                        fenceStarts[block],
+                        fenceStarts[block + 1],
+                        key.bytes,
+                        0,
+                        Math.min(FENCE_BYTES_MAX, key.size()));
+    }
+
+    long fenceWord(int block) {
+        return SortKey.wordOf(fences, fenceStarts[block], fenceStarts[block + 1]);
     }
 }

@@ -137,14 +137,10 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         return next == null ? null : next.getValue();
     }
 
-    /** Whether a range is still part of the map. */
-    boolean has(KeyRange range) {
-        return ranges.get(range.lower) == range;
-    }
-
     void replace(List<KeyRange> old, List<KeyRange> made) {
         for (KeyRange range : old) {
             ranges.remove(range.lower);
+            range.isReplaced = true;
             count(range, -1);
         }
         for (KeyRange range : made) {

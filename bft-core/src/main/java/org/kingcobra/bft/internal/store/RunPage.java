@@ -22,7 +22,7 @@ final class RunPage {
 
         /** A block is free only if the same command has brought it here. All other contents differ between replicas. */
         Block get(RunPage page, int number, WorkMeter work) {
-            int slot = Math.floorMod(page.page.digest().bytes().byteAt(0) + number, SLOTS);
+            int slot = Math.floorMod(page.firstSlot + number, SLOTS);
             Cached found = slots[slot];
             Cached hit = found != null && found.page == page && found.number == number ? found : null;
             if (hit != null && hit.command == work.command()) {
@@ -39,6 +39,7 @@ final class RunPage {
     private final Journal journal;
     private final Cache cache;
     private final Page page;
+    private final byte firstSlot;
 
     /** It is null until a page that the disk has lost is read again. */
     private @Nullable PageIndex index;
@@ -47,6 +48,7 @@ final class RunPage {
         this.journal = journal;
         this.cache = cache;
         this.page = page;
+        this.firstSlot = page.digest().bytes().byteAt(0);
         page.readOnDemand();
     }
 
@@ -90,7 +92,7 @@ final class RunPage {
         int start = index().start(number);
         int size = index().size(number);
         return new Block(journal.archive().watched(() -> {
-            byte[] bytes = page.unverified(start, size).toByteArray();
+            byte[] bytes = page.unverified(start, size);
             return index().isIntact(number, bytes)
                     ? bytes
                     : page.bytes().substring(start, start + size).toByteArray();

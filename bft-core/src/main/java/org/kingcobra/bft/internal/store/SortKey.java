@@ -4,6 +4,9 @@ import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,8 @@ import org.kingcobra.bft.state.Codec;
 
 /** The key of an entry in a {@link RunMap}, or a bound between keys. Keys sort by their unsigned bytes. */
 public final class SortKey implements Comparable<SortKey> {
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     /** No key is smaller. */
     public static final SortKey EMPTY = new SortKey(new byte[0]);
 
@@ -28,9 +33,32 @@ public final class SortKey implements Comparable<SortKey> {
 
     final byte[] bytes;
 
+    /** The first eight bytes, padded with zeros. They decide most comparisons without a further access to memory. */
+    final long word;
+
     /** The caller must not change the array afterwards. */
     public SortKey(byte[] bytes) {
         this.bytes = bytes;
+        this.word = wordOf(bytes, 0, bytes.length);
+    }
+
+    static long wordOf(byte[] bytes, int from, int to) {
+        if (to - from >= Long.BYTES) {
+            return (long) WORDS.get(bytes, from);
+        }
+        long word = 0;
+        for (int i = from; i < from + Long.BYTES; i++) {
+            word = word << Byte.SIZE | (i < to ? Byte.toUnsignedLong(bytes[i]) : 0);
+        }
+        return word;
+    }
+
+    /** Compares a key within an array with this one: the result is negative if that key is smaller. */
+    int orderOf(byte[] other, int from, int to) {
+        long first = wordOf(other, from, to);
+        return first != word
+                ? Long.compareUnsigned(first, word)
+                : Arrays.compareUnsigned(other, from, to, bytes, 0, bytes.length);
     }
 
     public static SortKey of(ByteString bytes) {
@@ -42,7 +70,7 @@ public final class SortKey implements Comparable<SortKey> {
     }
 
     long toLong() {
-        return Longs.fromByteArray(bytes) ^ Long.MIN_VALUE;
+        return word ^ Long.MIN_VALUE;
     }
 
     public ByteString toByteString() {
@@ -89,7 +117,7 @@ public final class SortKey implements Comparable<SortKey> {
 
     @Override
     public int compareTo(SortKey other) {
-        return Arrays.compareUnsigned(bytes, other.bytes);
+        return word != other.word ? Long.compareUnsigned(word, other.word) : Arrays.compareUnsigned(bytes, other.bytes);
     }
 
     @Override

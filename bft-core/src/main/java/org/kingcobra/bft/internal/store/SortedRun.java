@@ -7,16 +7,41 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Immutable entries with distinct, ascending keys.
- *
- * @param bytes the size of all pages
- */
-record SortedRun(List<RunPage> pages, long bytes) {
+/** Immutable entries with distinct, ascending keys. */
+final class SortedRun {
+    private final List<RunPage> pages;
+    private final long bytes;
+
+    /** The beginning of each page's first key. It is made at the first search, because a restored run may lack a page. */
+    private long @Nullable [] firstWords;
+
+    SortedRun(List<RunPage> pages, long bytes) {
+        this.pages = pages;
+        this.bytes = bytes;
+    }
+
+    List<RunPage> pages() {
+        return pages;
+    }
+
+    /** The size of all pages. */
+    long bytes() {
+        return bytes;
+    }
+
     /** The last page that begins by this key, or else the first. */
     private int pageOf(SortKey key) {
+        if (firstWords == null) {
+            firstWords =
+                    pages.stream().mapToLong(page -> page.index().fenceWord(0)).toArray();
+        }
+        long[] words = firstWords;
         return 1
-                + Block.lastOf(pages.size() - 1, number -> pages.get(number + 1).beginsBy(0, key));
+                + Block.lastOf(
+                        words.length - 1,
+                        before -> words[before + 1] == key.word
+                                ? pages.get(before + 1).beginsBy(0, key)
+                                : Long.compareUnsigned(words[before + 1], key.word) < 0);
     }
 
     /** The only block that can hold a key; null if the filter rules the key out. */

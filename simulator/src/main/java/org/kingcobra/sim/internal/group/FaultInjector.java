@@ -49,6 +49,7 @@ final class FaultInjector {
     private final TreeMap<Integer, CrashPoint> crashPoints = new TreeMap<>();
     private final TreeMap<Condition, Integer> conditions = new TreeMap<>();
     private final Set<Integer> rotting = new TreeSet<>();
+    private final Set<Integer> refusingWrites = new TreeSet<>();
     private final Occasions occasions = new Occasions();
     private final RuntimeSignals signals;
     private boolean healed;
@@ -223,6 +224,9 @@ final class FaultInjector {
 
         @Override
         public Boolean restart(Fault.Restart fault) {
+            if (fault.found() == DiskOutcome.FULL) {
+                refusingWrites.add(fault.replicaId());
+            }
             if (isReplica(fault.replicaId())) {
                 at(fault, () -> restart(fault.replicaId(), fault.found()));
             }
@@ -328,6 +332,9 @@ final class FaultInjector {
 
         @Override
         public Boolean disk(Fault.DiskFault fault) {
+            if (fault.what() == FaultKind.DiskFaultKind.FULL || fault.what() == FaultKind.DiskFaultKind.FAILING) {
+                refusingWrites.add(fault.replicaId());
+            }
             if (isReplica(fault.replicaId())) {
                 applyDuring(
                         fault,
@@ -350,6 +357,9 @@ final class FaultInjector {
 
         /** Such a replica keeps its votes, so it does not count against f. Some correct peer must still have each page. */
         private void rot(int replicaId) {
+            if (group.deployment().forgets() && refusingWrites.contains(replicaId)) {
+                return; // In mode ASYNC a restart keeps the votes only if the disk takes the record of a clean stop.
+            }
             List<Page> pages = new ArrayList<>();
             group.replica(replicaId).host().ifPresent(host -> host.forEachStoredPage(pages::add));
             if (!pages.isEmpty()

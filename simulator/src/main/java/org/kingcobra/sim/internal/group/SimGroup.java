@@ -298,12 +298,12 @@ final class SimGroup {
         if (!replicas.get(replicaId).isCrashed()) {
             boots.ifPresent(polled -> polled.crashed(replicaId));
         }
-        endReplica(replicaId);
+        endReplica(replicaId, shape.deployment().forgets());
     }
 
     /** Ends a replica within its process, and starts it as a new incarnation. The reason can follow "because". */
     void setAside(int replicaId, String reason) {
-        endReplica(replicaId);
+        endReplica(replicaId, shape.deployment().forgets());
         disks.get(replicaId).apply(DiskOutcome.KILLED);
         setAmnesiac(replicaId);
         replicas.get(replicaId).start(Optional.of(reason));
@@ -313,7 +313,7 @@ final class SimGroup {
     /** The replica has closed its log in good order, and starts again within its process. */
     private void reboot(int replicaId) {
         reach(Mark.PAGE_DAMAGED);
-        endReplica(replicaId);
+        endReplica(replicaId, /* losesVotes= */ false);
         disks.get(replicaId).settle();
         disks.get(replicaId).apply(DiskOutcome.KILLED);
         after(0, () -> {
@@ -324,12 +324,12 @@ final class SimGroup {
         });
     }
 
-    private void endReplica(int replicaId) {
+    private void endReplica(int replicaId, boolean losesVotes) {
         if (!replicas.get(replicaId).isCrashed()) {
             replicas.get(replicaId).crash();
             disks.get(replicaId).halt();
             clocks.get(replicaId).forget();
-            if (shape.deployment().forgets() && machines.isOn(replicaId)) {
+            if (losesVotes && machines.isOn(replicaId)) {
                 faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
             }
             publish(new Crashed(nowMicros(), replicaId));

@@ -172,9 +172,10 @@ public final class SimDisk implements Storage {
     }
 
     @Override
-    public ByteString read(String file, int offset, int length) {
+    public byte[] read(String file, int offset, int length) {
         Writes write = written.getOrDefault(file, Writes.NONE).upTo(offset + 1);
-        return ArchiveStore.slice(write.last, offset - (write.size - write.last.size()), length);
+        return ArchiveStore.slice(write.last, offset - (write.size - write.last.size()), length)
+                .toByteArray();
     }
 
     @Override
