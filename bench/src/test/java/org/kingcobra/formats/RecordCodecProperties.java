@@ -291,7 +291,7 @@ class RecordCodecProperties {
                 Integer.signum(one.compareTo(other)),
                 () -> first + " and " + second);
         assertEquals(first, ValueDrawer.fieldsOf(keys.decode(one)));
-        assertEquals(other, keys.split(one.followedBy(other)).getValue());
+        assertEquals(other, keys.second(one.followedBy(other)));
         assertEquals(one.compareTo(other) < 0, one.next().compareTo(other) <= 0);
         for (int length = 0; length <= first.size(); length++) {
             boolean isSelected = keys.prefix(first.subList(0, length)).contains(other);

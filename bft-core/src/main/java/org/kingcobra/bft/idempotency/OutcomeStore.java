@@ -208,7 +208,7 @@ final class OutcomeStore {
 
     private boolean hasRoom(long account) {
         return accounts.heldBy(account) / HELD_PER_FREE
-                < Math.min(budgetBytes() - accounts.totalBytes(), group.freeBytes());
+                < Math.min(budgetBytes() - accounts.totalBytes(), group.freeBytes(accounts.totalBytes()));
     }
 
     private long budgetBytes() {

@@ -228,7 +228,8 @@ public final class Definition {
      * as {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}.
      *
      * <p>The bytes lie on disk, or in the heap if the group has no folder. The group's rules also limit all services together:
-     * see {@link org.kingcobra.bft.GroupConfig.Rules#storedMebibytesMax}.
+     * see {@link org.kingcobra.bft.GroupConfig.Rules#storedMebibytesMax}. {@link Long#MAX_VALUE} lifts both limits, for a service
+     * that bounds its own state.
      *
      * @throws IllegalArgumentException if the capacity is below 1 byte
      */

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.state.WorkMeter;
 
 /**
  * The entries of a {@link ServiceMap} or a {@link ServiceIndex} between two keys. It is a live view, and the map may change
@@ -70,12 +71,27 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
         return new Part<>(source(), bounds.within(further), isReversed);
     }
 
+    /** A search that finds nothing has read blocks too, so the next one ends a command that has no work left. */
     private Iterator<Map.Entry<SortKey, ByteString>> stored() {
-        return source().sorted().entries(bounds, isReversed);
+        Source<K, V> source = source();
+        RunMap sorted = source.sorted();
+        if (sorted.size() > 0) {
+            source.work().spend(0);
+        }
+        return Iterators.transform(sorted.entries(bounds, isReversed), entry -> {
+            source.work().spend(stepsToRead(entry.getKey()));
+            source.verify(entry);
+            return entry;
+        });
+    }
+
+    static int stepsToRead(SortKey key) {
+        return ENTRY_STEPS + key.size() / StoredValue.BYTES_PER_STEP;
     }
 
     private Iterator<Map.Entry<K, V>> iterator() {
-        return Iterators.transform(stored(), source()::read);
+        Source<K, V> source = source();
+        return Iterators.transform(stored(), entry -> Map.entry(source.readKey(entry), source.readValue(entry)));
     }
 
     /** The entries in the order of this range, as a lazy stream. */
@@ -85,7 +101,7 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
 
     /** The keys in the order of this range, as a lazy stream. */
     public Stream<K> keys() {
-        return entries().map(Map.Entry::getKey);
+        return Streams.stream(Iterators.transform(stored(), source()::readKey));
     }
 
     /** The values in the order of this range, as a lazy stream. */
@@ -104,12 +120,12 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
     }
 
     public boolean isEmpty() {
-        return first().isEmpty();
+        return Iterators.getNext(stored(), null) == null;
     }
 
-    /** The number of entries. It reads them all. */
+    /** The number of entries. It reads all their keys. */
     public int size() {
-        return Iterators.size(iterator());
+        return Iterators.size(stored());
     }
 
     /** Removes these entries. One command can remove about 8,000. */
@@ -121,17 +137,20 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
     interface Source<K, V> {
         RunMap sorted();
 
+        WorkMeter work();
+
         SortKey boundOf(K key);
 
         KeyBounds prefixOf(List<?> firstFields);
 
-        /** Presents an entry, and counts the work. */
-        Map.Entry<K, V> read(Map.Entry<SortKey, ByteString> stored);
+        /** Throws if an entry must not be presented. */
+        default void verify(Map.Entry<SortKey, ByteString> stored) {}
 
-        /** As {@link #read}, for a caller that needs no key. */
-        default V readValue(Map.Entry<SortKey, ByteString> stored) {
-            return read(stored).getValue();
-        }
+        /** Presents a key. */
+        K readKey(Map.Entry<SortKey, ByteString> stored);
+
+        /** Presents a value, and counts the work of decoding it. */
+        V readValue(Map.Entry<SortKey, ByteString> stored);
 
         void remove(Map.Entry<SortKey, ByteString> stored);
     }

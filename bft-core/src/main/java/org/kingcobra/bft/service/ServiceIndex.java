@@ -17,6 +17,7 @@ import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.WorkMeter;
 
 /**
  * A secondary index of a {@link ServiceMap}, which every write of the map keeps up to date. {@link ServiceMap#index} makes it.
@@ -214,21 +215,31 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
         @Override
         public void remove(Map.Entry<SortKey, ByteString> posting) {
-            SortKey key = keyCodec.split(posting.getKey()).getValue();
+            SortKey key = keyCodec.second(posting.getKey());
             if (map.admitsWrite()) {
                 map.delete(key, requireNonNull(map.find(key)));
             }
         }
 
-        /** It costs two reads: of the posting, and of the entry. */
-        Map.Entry<K, V> entryOf(SortKey posting, SortKey key) {
-            map.work().spend((long) ServiceMap.stepsToRead(posting) + ServiceMap.stepsToRead(key));
-            StoredValue<V> stored = requireNonNull(map.find(key));
-            V value = map.valueOf(stored);
-            if (map.awaitsMigration(stored)) {
-                checkUnmoved(stored, value);
+        @Override
+        public WorkMeter work() {
+            return map.work();
+        }
+
+        @Override
+        public void verify(Map.Entry<SortKey, ByteString> posting) {
+            if (map.isBackfilling()) {
+                StoredValue<V> stored = requireNonNull(map.find(keyCodec.second(posting.getKey())));
+                if (map.awaitsMigration(stored)) {
+                    checkUnmoved(stored, map.valueOf(stored));
+                }
             }
-            return Map.entry(map.keyCodec().decode(key), value);
+        }
+
+        /** The entry is a second read, beside that of the posting. */
+        V valueUnder(SortKey key) {
+            map.work().spend(stepsToRead(key));
+            return map.valueOf(requireNonNull(map.find(key)));
         }
     }
 
@@ -244,9 +255,14 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         }
 
         @Override
-        public Map.Entry<I, Map.Entry<K, V>> read(Map.Entry<SortKey, ByteString> posting) {
-            Map.Entry<I, SortKey> keys = keyCodec.split(posting.getKey());
-            return Map.entry(keys.getKey(), entryOf(posting.getKey(), keys.getValue()));
+        public I readKey(Map.Entry<SortKey, ByteString> posting) {
+            return keyCodec.decode(posting.getKey());
+        }
+
+        @Override
+        public Map.Entry<K, V> readValue(Map.Entry<SortKey, ByteString> posting) {
+            SortKey key = keyCodec.second(posting.getKey());
+            return Map.entry(map.keyCodec().decode(key), valueUnder(key));
         }
     }
 
@@ -268,8 +284,13 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         }
 
         @Override
-        public Map.Entry<K, V> read(Map.Entry<SortKey, ByteString> posting) {
-            return entryOf(posting.getKey(), posting.getKey().second(indexKey.size()));
+        public K readKey(Map.Entry<SortKey, ByteString> posting) {
+            return map.keyCodec().decode(posting.getKey().second(indexKey.size()));
+        }
+
+        @Override
+        public V readValue(Map.Entry<SortKey, ByteString> posting) {
+            return valueUnder(posting.getKey().second(indexKey.size()));
         }
     }
 }

@@ -26,6 +26,7 @@ import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
@@ -40,14 +41,13 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     /** The longest key of a map or an index. Numbers take their width, Latin letters one byte, and other characters three. */
     public static final int KEY_BYTES_MAX = 2 << 10;
 
-    /** Decoding a stored value costs a step for this many bytes. */
-    private static final int READ_BYTES_PER_STEP = 8;
-
     private final ServiceState state;
     private final String name;
     private final int since;
     private final RecordCodec<K> keys;
     private final RecordCodec<V> values;
+    private final boolean hasElements;
+    private final DecodedValues<V> decoded = new DecodedValues<>();
     private final KeyCodec<K> keyCodec;
     private final RunMap entries;
     private final List<ServiceIndex<?, K, V>> indexes = new ArrayList<>();
@@ -66,6 +66,8 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         this.since = since;
         this.keys = keys;
         this.values = values;
+        this.hasElements = values.parts().stream()
+                .anyMatch(part -> part instanceof Shape.ListOf || part instanceof Shape.Generated);
         this.keyCodec = new KeyCodec<>(keys);
         this.entries = RunMap.in(state.space(), name);
     }
@@ -187,8 +189,11 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
 
     private StoredValue<V> stored(@Nullable StoredValue<V> old, V value, int version) {
         long account = old != null ? old.account() : state.quota().account();
-        return StoredValue.of(
-                values, account, version, state.encode(values, value, version), values.copy(value, version));
+        ByteString encoded = state.encode(values, value, version);
+        V kept = values.copy(value, version);
+        int elementSteps = hasElements ? StoredValue.elementSteps(values.shape(), kept) : 0;
+        work().spend(elementSteps); // So a value that could be written can be read.
+        return StoredValue.of(values, new StoredValue.Header(account, version, elementSteps), encoded, kept);
     }
 
     /** The entry under a key; null if there is none. A lookup that reads no block is free. */
@@ -199,15 +204,11 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         if (work().stepsLeft() != stepsBefore) {
             work().spend(0);
         }
-        return bytes == null ? null : parse(bytes);
+        return bytes == null ? null : decoded.known(key, parse(bytes));
     }
 
     StoredValue<V> parse(ByteString bytes) {
         return new StoredValue<>(values, bytes);
-    }
-
-    static int stepsToRead(SortKey key) {
-        return ENTRY_STEPS + key.size() / READ_BYTES_PER_STEP;
     }
 
     /** All checks come before the first change, because a handler may catch a refusal and go on. Null stands for no entry. */
@@ -215,7 +216,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         int before = old == null ? 0 : StorageQuota.chargedBytes(key.size() + old.valueBytes());
         int after = next == null ? 0 : StorageQuota.chargedBytes(key.size() + next.valueBytes());
         if (old != null && !indexes.isEmpty()) {
-            work().spend(old.valueBytes() / READ_BYTES_PER_STEP);
+            work().spend(old.readSteps());
         }
         List<Runnable> indexWrites = new ArrayList<>(indexes.size());
         for (ServiceIndex<?, K, V> index : indexes) {
@@ -233,7 +234,9 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         entries.write(
                 key,
                 old == null ? null : old.bytes(),
-                next == null ? null : next.chargedTo(account).bytes());
+                next == null
+                        ? null
+                        : decoded.known(key, next.chargedTo(account)).bytes());
     }
 
     /** An entry passes to the writer's account only when it grows, so nobody can enlarge another client's charge. */
@@ -290,13 +293,17 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         return migrated(stored, state.space().work());
     }
 
+    boolean isBackfilling() {
+        return backfill != null && backfill.nextDueMicros() != Long.MAX_VALUE;
+    }
+
     boolean awaitsMigration(StoredValue<V> stored) {
         Integer next = migrationByVersion.higherKey(stored.version());
         return next != null && next <= state.versionFor(since);
     }
 
     private V migrated(StoredValue<V> stored, WorkMeter meter) {
-        meter.spend(stored.valueBytes() / READ_BYTES_PER_STEP);
+        meter.spend(stored.readSteps());
         V value = stored.value();
         if (awaitsMigration(stored)) {
             for (var migration : migrationByVersion
@@ -391,14 +398,17 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         }
 
         @Override
-        public Map.Entry<K, V> read(Map.Entry<SortKey, ByteString> stored) {
-            V value = readValue(stored);
-            return Map.entry(keyCodec.decode(stored.getKey()), value);
+        public WorkMeter work() {
+            return ServiceMap.this.work();
+        }
+
+        @Override
+        public K readKey(Map.Entry<SortKey, ByteString> stored) {
+            return keyCodec.decode(stored.getKey());
         }
 
         @Override
         public V readValue(Map.Entry<SortKey, ByteString> stored) {
-            work().spend(stepsToRead(stored.getKey()));
             return valueOf(parse(stored.getValue()));
         }
 

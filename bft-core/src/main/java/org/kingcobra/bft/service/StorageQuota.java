@@ -60,12 +60,12 @@ final class StorageQuota {
 
     /** Refuses the command if an account may not take an entry's new size instead of its old one. Changes nothing. */
     void require(long account, long accountGrowth, long totalGrowth, int version) {
-        if (!work.payer().map(Payer::hasQuota).orElse(false)) {
+        if (!work.payer().map(Payer::hasQuota).orElse(false) || capacityIn(version) == Long.MAX_VALUE) {
             return;
         }
         long held = accounts.heldBy(account) + accountGrowth;
         long freeInService = capacityIn(version) - accounts.totalBytes() - totalGrowth;
-        long free = Math.min(freeInService, group.freeBytes() - totalGrowth);
+        long free = Math.min(freeInService, group.freeBytes(accounts.totalBytes()) - totalGrowth);
         if (held > free) {
             throw new RefusedException(
                     CoreStatus.STORAGE_QUOTA_EXHAUSTED,

@@ -12,6 +12,8 @@ import org.kingcobra.bft.model.Usage;
  * a folder the bytes themselves. So the group's rules derive this budget from the heap. Services do not use this class.
  */
 public final class StorageBudget {
+    private static final int RESERVE_PARTS = 16;
+
     private record User(StateSpace space, String name, LongSupplier bytes, LongSupplier capacityBytes) {}
 
     private final List<User> users = new ArrayList<>();
@@ -48,9 +50,12 @@ public final class StorageBudget {
         return used;
     }
 
-    /** The rest of the budget. It may be negative, because timers and migrations are never refused. */
-    public long freeBytes() {
-        return bytesMax - usedBytes();
+    /**
+     * The bytes that are free for a part that stores this much. A full service must not stop the others, so each part keeps a
+     * reserve beyond the budget. The result may be negative, because timers and migrations are never refused.
+     */
+    public long freeBytes(long ownBytes) {
+        return Math.max(bytesMax - usedBytes(), bytesMax / RESERVE_PARTS - ownBytes);
     }
 
     /** The parts in force, by their names. No capacity is larger than the budget. */

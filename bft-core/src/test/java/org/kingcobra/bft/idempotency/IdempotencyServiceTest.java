@@ -165,6 +165,7 @@ class IdempotencyServiceTest {
 
     @Test
     void aFullShareRefusesNewIdsUntilOldOnesHaveExpired() {
+        run(RETENTION.multipliedBy(3)); // An outcome holds its batch and its time, which are shorter at first.
         counted("a");
         int added = fill(ALICE);
         run(RETENTION);

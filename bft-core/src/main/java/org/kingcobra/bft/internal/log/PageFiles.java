@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,9 @@ public final class PageFiles implements PageStore {
     /** The place of a page. */
     record Location(long file, int offset, int bytes) {}
 
+    /** A page that a read has found damaged or gone. */
+    public record Damage(Page page, ArchiveException cause) {}
+
     private final Storage storage;
     private final Map<Digest, StoredPage> byDigest = new LinkedHashMap<>();
 
@@ -53,7 +57,8 @@ public final class PageFiles implements PageStore {
     private long lastFile;
     private @Nullable String openFile;
     private long scrubMicros;
-    private @Nullable ArchiveException failure;
+    private final List<Damage> damages = new ArrayList<>();
+    private boolean hasFoundDamage;
 
     PageFiles(Storage storage) {
         this.storage = storage;
@@ -135,16 +140,34 @@ public final class PageFiles implements PageStore {
         return stored == null ? null : stored.location;
     }
 
-    /** The page that a snapshot's head names. It is {@link Page#isLost lost} unless it lies there intact. */
-    Page find(Digest digest, Location location) {
+    /**
+     * The page that a snapshot's head names. It is {@link Page#isLost lost} unless it lies there intact.
+     *
+     * @param isReadOnDemand if not, an error of the device is thrown. The page may be intact, and its loss would cost all votes
+     */
+    Page find(Digest digest, Location location, boolean isReadOnDemand) {
         StoredPage stored = byDigest.computeIfAbsent(digest, StoredPage::new);
         if (stored.isLost() && location.offset >= 0 && location.bytes >= 0) {
-            String file = name(location.file).intern();
-            if (Digest.of(storage.read(file, location.offset, location.bytes)).equals(digest)) {
-                stored.place(location, file);
+            try {
+                if (Digest.of(storage.read(name(location.file), location.offset, location.bytes))
+                        .equals(digest)) {
+                    stored.place(location, name(location.file).intern());
+                }
+            } catch (UncheckedIOException e) {
+                if (!isReadOnDemand) {
+                    throw e;
+                }
             }
         }
         return stored.page;
+    }
+
+    /** Reads a copied page from its old place again, if that file is still there. The copy can then be deleted. */
+    void moveBack(Digest digest, Location old) {
+        StoredPage stored = byDigest.get(digest);
+        if (stored != null && fileBytes.containsKey(old.file)) {
+            stored.place(old, name(old.file).intern());
+        }
     }
 
     /**
@@ -179,7 +202,7 @@ public final class PageFiles implements PageStore {
     }
 
     /** Verifies the next few pages if that is due, so that damage is found before a command or a restart meets it. */
-    public void scrub(long nowMicros, Consumer<String> damaged) {
+    public void scrub(long nowMicros) {
         if (nowMicros < scrubMicros) {
             return;
         }
@@ -187,21 +210,21 @@ public final class PageFiles implements PageStore {
             unscrubbed.addAll(byDigest.values());
         }
         for (int i = 0; i < SCRUBBED_PAGES && !unscrubbed.isEmpty(); i++) {
-            StoredPage next = unscrubbed.remove();
-            if (next.location != null && next.verified().isEmpty() && !next.page.isReadOnDemand()) {
-                damaged.accept(
-                        "found " + next + " damaged or gone, and replaces it with its next snapshot: check its disk");
-            }
+            var unused = unscrubbed.remove().verified();
         }
         scrubMicros = nowMicros + (unscrubbed.isEmpty() ? SCRUB_PAUSE_MICROS : SCRUB_STEP_MICROS);
     }
 
-    /**
-     * The loss of a page that the heap does not have, since the start. A service may have caught it, so the replica asks here.
-     * It must then start again from its log, which writes a young page anew and shows an old one as lost.
-     */
-    public Optional<ArchiveException> failure() {
-        return Optional.ofNullable(failure);
+    /** The damage that was found since the last call. A service may have caught its exception, so the replica asks here. */
+    public List<Damage> takeDamages() {
+        List<Damage> taken = damages.isEmpty() ? List.of() : List.copyOf(damages);
+        damages.clear();
+        return taken;
+    }
+
+    /** Whether a page was lost since the start. */
+    public boolean hasFoundDamage() {
+        return hasFoundDamage;
     }
 
     /** One page, wherever it lies now. */
@@ -211,6 +234,7 @@ public final class PageFiles implements PageStore {
         private @Nullable Location location;
         private @Nullable ByteString waiting;
         private String file = "its page files";
+        private @Nullable UncheckedIOException error;
         private boolean isMarked;
 
         StoredPage(Digest digest) {
@@ -247,7 +271,8 @@ public final class PageFiles implements PageStore {
                     return Optional.of(bytes);
                 }
                 location = null;
-                failure = page.isReadOnDemand() ? lost() : failure;
+                hasFoundDamage = true;
+                damages.add(new Damage(page, lost()));
             }
             return Optional.empty();
         }
@@ -260,13 +285,16 @@ public final class PageFiles implements PageStore {
             try {
                 return storage.read(file, location.offset + offset, length);
             } catch (UncheckedIOException e) {
-                failure = new ArchiveException(this + " is not accessible: " + e.getMessage(), e);
-                throw failure;
+                error = e; // A bad sector is damage like any other.
+                return new byte[0];
             }
         }
 
         private ArchiveException lost() {
-            return new ArchiveException(this + " is damaged or gone: check the disk", null);
+            return new ArchiveException(
+                    this + (error == null ? " is damaged or gone" : " is unreadable (" + error.getMessage() + ")")
+                            + ": check the disk",
+                    error);
         }
 
         @Override

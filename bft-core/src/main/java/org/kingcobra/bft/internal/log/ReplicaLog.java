@@ -17,6 +17,7 @@ import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.ArchiveStore;
 import org.kingcobra.bft.state.Page;
 
@@ -290,6 +291,9 @@ public final class ReplicaLog {
      */
     public Storage.Outcome checkpoint(Recovered.Snapshot snapshot) {
 
+        snapshot.lostPages().stream().findFirst().ifPresent(lost -> {
+            throw new ArchiveException(lost + " of a fetched state is damaged already: check the disk", null);
+        });
         writing = Optional.empty();
         return beginCheckpoint(snapshot, Long.MAX_VALUE);
     }

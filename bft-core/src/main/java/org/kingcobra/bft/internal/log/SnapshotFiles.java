@@ -9,6 +9,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.internal.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.wire.SnapshotProto;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
@@ -37,6 +39,9 @@ import org.kingcobra.bft.state.StateImage;
  */
 final class SnapshotFiles {
     private static final int SMALL_FILE_BYTES = PageFiles.FILE_BYTES / 4;
+
+    /** Larger copies begin a file of their own, which a full disk can delete. */
+    private static final int SHARED_COPY_BYTES_MAX = 1 << 20;
 
     /** A digest, a file, an offset, a length, and whether the page is read on demand. */
     private static final int PLACE_BYTES = Digest.BYTES + Long.BYTES + 2 * Integer.BYTES + 1;
@@ -54,6 +59,9 @@ final class SnapshotFiles {
 
     /** Later files are too young to be compacted. */
     private long lastOldFile;
+
+    /** Whether the last snapshot has found no space. The next one then compacts nothing. */
+    private boolean isShortOfSpace;
 
     SnapshotFiles(Storage storage, ByteString owner) {
         this.storage = storage;
@@ -94,7 +102,11 @@ final class SnapshotFiles {
     final class Writing {
         private final Recovered.Snapshot snapshot;
         private final ArrayDeque<Page> unwritten = new ArrayDeque<>();
-        private boolean hasCompacted;
+
+        /** The old places of the pages that it copies. */
+        private final Map<Digest, PageFiles.Location> moved = new LinkedHashMap<>();
+
+        private boolean hasCompacted = isShortOfSpace;
 
         Writing(Recovered.Snapshot snapshot) {
             this.snapshot = snapshot;
@@ -104,8 +116,25 @@ final class SnapshotFiles {
             return snapshot;
         }
 
-        /** Writes about this many bytes. The result is empty while more is left. If the disk is full, the snapshot is abandoned. */
+        /**
+         * Writes about this many bytes. The result is empty while more is left. If the disk is full or has lost a page, the snapshot is
+         * abandoned, and the log is kept for a later one.
+         */
         Optional<Storage.Outcome> write(long bytes) {
+            Optional<Storage.Outcome> end;
+            try {
+                end = writeSome(bytes);
+            } catch (ArchiveException e) { // The page files have noted the damage.
+                end = Optional.of(Storage.Outcome.FAILED);
+            }
+            isShortOfSpace = end.equals(Optional.of(Storage.Outcome.NO_SPACE));
+            if (isShortOfSpace) {
+                moved.forEach(pages::moveBack);
+            }
+            return end;
+        }
+
+        private Optional<Storage.Outcome> writeSome(long bytes) {
             long left = bytes;
             while (hasUnwritten()) {
                 if (left <= 0) {
@@ -149,6 +178,10 @@ final class SnapshotFiles {
                 distinct()
                         .filter(page -> compacted.contains(locate(page).file()))
                         .forEach(unwritten::add);
+                unwritten.forEach(page -> moved.put(page.digest(), locate(page)));
+                if (moved.values().stream().mapToLong(PageFiles.Location::bytes).sum() > SHARED_COPY_BYTES_MAX) {
+                    pages.endFile();
+                }
             }
             return !unwritten.isEmpty();
         }
@@ -243,9 +276,10 @@ final class SnapshotFiles {
             ByteBuffer places = piece.payload().asReadOnlyByteBuffer();
             while (places.remaining() >= PLACE_BYTES) {
                 Digest digest = new Digest(ByteString.copyFrom(places, Digest.BYTES));
-                Page page =
-                        pages.find(digest, new PageFiles.Location(places.getLong(), places.getInt(), places.getInt()));
-                if (places.get() == 0 && page.isLost()) {
+                PageFiles.Location at = new PageFiles.Location(places.getLong(), places.getInt(), places.getInt());
+                boolean isReadOnDemand = places.get() != 0;
+                Page page = pages.find(digest, at, isReadOnDemand);
+                if (!isReadOnDemand && page.isLost()) {
                     return Optional.empty();
                 }
                 found.add(page);

@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.log.PageFiles;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.Admission;
@@ -260,7 +261,7 @@ public final class ReplicaNode {
             run();
         } else {
             digestSomePages();
-            log.ifPresent(kept -> kept.pages().scrub(nowMicros, io::damaged));
+            log.ifPresent(kept -> kept.pages().scrub(nowMicros));
             performTransfer(transfer.tick(nowMicros));
             handle(new Event.Tick());
         }
@@ -275,7 +276,7 @@ public final class ReplicaNode {
     /** Stops the replica cleanly, and marks its log as holding every vote that it has sent. No event may follow. */
     public void stop() {
         if (!barrier.isStuck()) {
-            log.filter(kept -> kept.pages().failure().isEmpty()).ifPresent(ReplicaLog::finishCheckpoint);
+            log.ifPresent(ReplicaLog::finishCheckpoint);
             log.ifPresent(kept -> kept.vouch(true));
         }
     }
@@ -327,11 +328,22 @@ public final class ReplicaNode {
 
     /** After an {@link ArchiveException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
     public boolean needsRestart() {
-        return executor.archive().hasLost() || pageFailure().isPresent();
+        return executor.archive().hasLost()
+                || log.filter(kept -> kept.pages().hasFoundDamage()).isPresent();
     }
 
-    private Optional<ArchiveException> pageFailure() {
-        return log.flatMap(kept -> kept.pages().failure());
+    /**
+     * On a lost page that commands read: end this run. The next one writes a young page anew from the log, and fetches an old one.
+     * Any other page belongs only to snapshots, which the next ones replace.
+     */
+    private void onDamage(PageFiles.Damage damage) {
+        executor.forEachStoredPage(page -> {
+            if (page.equals(damage.page())) {
+                throw damage.cause();
+            }
+        });
+        io.damaged("replaces a snapshot at its next checkpoint, because "
+                + damage.cause().getMessage());
     }
 
     private boolean hasSpaceForPages() {
@@ -463,9 +475,7 @@ public final class ReplicaNode {
     }
 
     private void run() {
-        pageFailure().ifPresent(lost -> {
-            throw lost;
-        });
+        log.ifPresent(kept -> kept.pages().takeDamages().forEach(this::onDamage));
         order.freshness().at(clock.shellMicros());
         if (!linkChanges.isEmpty() && !barrier.isStuck()) {
             events.addAll(linkChanges.values());

@@ -92,9 +92,10 @@ public final class Compaction {
         return map.ranges.size() > 1 && range.live().bytes() < sizes.rangeBytesMin();
     }
 
-    /** Whether a third of the range is obsolete. That bounds its pages, and the tombstones that a cursor meets. */
+    /** Whether a third of the range is obsolete, or a cursor may meet many tombstones in it. */
     private boolean isWasteful(KeyRange range) {
-        return range.bytesUpTo(range.runs.size()) > range.live().bytes() * 3 / 2 + sizes.slackBytes();
+        return range.bytesUpTo(range.runs.size()) > range.live().bytes() * 3 / 2 + sizes.slackBytes()
+                || range.live().gaps() >= sizes.gapsMax();
     }
 
     /** The runs up to the last one that is no larger than all newer data. Sizes then double, so a range has few runs. */
@@ -111,8 +112,8 @@ public final class Compaction {
     private void perform(Job job) {
         RunMap map = job.map;
         KeyRange range = job.range;
-        if (range.isReplaced) {
-            return; // A neighbour has joined it.
+        if (range.isReplaced || !(job.mustFlush || needsMerge(map, range))) {
+            return; // A neighbour has joined it, or has left it as the only range.
         }
         int outgrown = outgrownRuns(range, range.bufferBytes());
         if (range.live().count() == 0) {
@@ -178,7 +179,7 @@ public final class Compaction {
                 out.add(at.block, at.entry);
                 long restBytes = leftBytes - out.bytes();
                 if (restBytes == 0 || (out.bytes() >= partBytes && restBytes >= sizes.rangeBytesMin())) {
-                    Live live = new Live(count, out.bytes(), first, at.block.key(at.entry));
+                    Live live = new Live(count, out.bytes(), first, at.block.key(at.entry), 0);
                     merged.step();
                     return new KeyRange(first, List.of(out.finish()), live);
                 }

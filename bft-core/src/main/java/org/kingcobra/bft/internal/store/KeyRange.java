@@ -31,9 +31,13 @@ final class KeyRange {
      */
     record Buffered(@Nullable ByteString value, boolean hides) {}
 
-    /** The entries that readers see. A cursor begins at the first or last key, so a queue never walks over its tombstones. */
-    record Live(int count, long bytes, SortKey first, SortKey last) {
-        static final Live NONE = new Live(0, 0, SortKey.EMPTY, SortKey.EMPTY);
+    /**
+     * The entries that readers see. A cursor begins at the first or last key, so a queue never walks over its tombstones.
+     *
+     * @param gaps the tombstones that were written between these keys
+     */
+    record Live(int count, long bytes, SortKey first, SortKey last, int gaps) {
+        static final Live NONE = new Live(0, 0, SortKey.EMPTY, SortKey.EMPTY, 0);
     }
 
     private record RunHead(int pages, long bytes) {}
@@ -50,6 +54,7 @@ final class KeyRange {
             long bytes,
             ByteString first,
             ByteString last,
+            int gaps,
             List<RunHead> runs,
             ByteString buffer,
             ByteString hides) {}
@@ -162,6 +167,7 @@ final class KeyRange {
                     live.bytes,
                     live.first.toByteString(),
                     live.last.toByteString(),
+                    live.gaps,
                     Lists.transform(runs, run -> new RunHead(run.pages().size(), run.bytes())),
                     UnsafeByteOperations.unsafeWrap(encodedBuffer()),
                     ByteString.copyFrom(hides.toByteArray()))));
@@ -181,7 +187,7 @@ final class KeyRange {
             }
             runs.add(new SortedRun(own, run.bytes));
         }
-        Live live = new Live(head.count, head.bytes, SortKey.of(head.first), SortKey.of(head.last));
+        Live live = new Live(head.count, head.bytes, SortKey.of(head.first), SortKey.of(head.last), head.gaps);
         KeyRange range = new KeyRange(SortKey.of(head.lower), runs, live);
         Block buffered = new Block(head.buffer.toByteArray());
         BitSet hides = BitSet.valueOf(head.hides.toByteArray());

@@ -11,7 +11,7 @@ import org.kingcobra.bft.state.WorkMeter;
 
 /** Reads a {@link RunMap} in order. It sees the writes that come between two entries. */
 final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
-    private static final int TOMBSTONE_STEPS = 4;
+    private static final int TOMBSTONE_STEPS = 2;
 
     private final RunMap map;
     private final KeyBounds bounds;

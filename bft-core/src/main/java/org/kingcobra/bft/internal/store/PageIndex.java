@@ -14,7 +14,10 @@ import java.util.zip.CRC32C;
  */
 final class PageIndex {
     /** The heap holds only this much of a first key, so that long keys cannot fill it. */
-    static final int FENCE_BYTES_MAX = 48;
+    static final int FENCE_BYTES_MAX = 512;
+
+    /** A block with a longer first key is larger in proportion, so that the index stays small beside the page. */
+    private static final int USUAL_FENCE_BYTES = 64;
 
     /** An entry of this many blocks begins its own block, so that a lookup of its neighbour does not read it. */
     private static final int LARGE_BLOCKS = 4;
@@ -40,10 +43,7 @@ final class PageIndex {
             int first = firsts.get(block);
             starts[block + 1] = page.start(block + 1 < blocks ? firsts.get(block + 1) : page.count());
             checksums[block] = checksum(page.bytes, starts[block], size(block));
-            keys.put(
-                    page.bytes,
-                    page.keyStart(first),
-                    Math.min(FENCE_BYTES_MAX, page.keyEnd(first) - page.keyStart(first)));
+            keys.put(page.bytes, page.keyStart(first), fenceBytes(page, first));
             fenceStarts[block + 1] = keys.position();
         }
         fences = Arrays.copyOf(keys.array(), keys.position());
@@ -60,10 +60,15 @@ final class PageIndex {
         for (int entry = 0; entry < page.count(); entry++) {
             if (page.start(entry) >= full || page.size(entry) >= LARGE_BLOCKS * blockBytes) {
                 firsts.add(entry);
-                full = page.start(entry) + blockBytes;
+                full = page.start(entry)
+                        + Math.max(blockBytes, blockBytes * fenceBytes(page, entry) / USUAL_FENCE_BYTES);
             }
         }
         return firsts.build();
+    }
+
+    private static int fenceBytes(Block page, int entry) {
+        return Math.min(FENCE_BYTES_MAX, page.keyEnd(entry) - page.keyStart(entry));
     }
 
     static long hash(byte[] key, int from, int to) {

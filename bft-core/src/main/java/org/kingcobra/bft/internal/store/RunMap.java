@@ -73,10 +73,11 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         KeyRange range = rangeOf(key);
         Before before = new Before(range, range.buffer.get(key), range.live());
         long bytes = before.live.bytes() - (old == null ? 0 : Block.sizeOf(key, old));
-        Live after = next == null
-                ? without(before.live, key, bytes)
-                : with(before.live, key, old == null ? 1 : 0, bytes + Block.sizeOf(key, next));
         boolean hides = before.entry == null ? old != null : before.entry.hides();
+        Live after = next == null
+                ? without(before.live, key, bytes, hides)
+                : with(before.live, key, old == null ? 1 : 0, bytes + Block.sizeOf(key, next));
+
         journal.prepare();
         set(range, key, next != null || hides ? new Buffered(next, hides) : null, after);
         journal.record(this, key, before);
@@ -87,10 +88,11 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
                 live.count() + added,
                 bytes,
                 live.count() == 0 || key.isBefore(live.first()) ? key : live.first(),
-                live.last().isBefore(key) ? key : live.last());
+                live.last().isBefore(key) ? key : live.last(),
+                live.gaps());
     }
 
-    private Live without(Live live, SortKey key, long bytes) {
+    private Live without(Live live, SortKey key, long bytes, boolean leavesTombstone) {
         if (live.count() == 1) {
             return Live.NONE;
         }
@@ -102,7 +104,8 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         SortKey last = key.equals(live.last())
                 ? entries(KeyBounds.before(key), /* isReversed= */ true).next().getKey()
                 : live.last();
-        return new Live(live.count() - 1, bytes, first, last);
+        boolean isGap = leavesTombstone && first.isBefore(key) && key.isBefore(last);
+        return new Live(live.count() - 1, bytes, first, last, live.gaps() + (isGap ? 1 : 0));
     }
 
     @Override

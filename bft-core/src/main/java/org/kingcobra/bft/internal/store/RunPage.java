@@ -14,7 +14,7 @@ final class RunPage {
     /** The last few blocks that one map has read. They serve queues and hot keys, and the operating system caches the rest. */
     static final class Cache {
         private static final int SLOTS = 32;
-        private static final int BLOCK_BYTES_MAX = 8 << 10;
+        private static final int BLOCK_BYTES_MAX = 16 << 10;
 
         private record Cached(RunPage page, int number, Block block, long command) {}
 

@@ -38,4 +38,9 @@ record RunSizes(int pageBytes) {
     long slackBytes() {
         return bufferBytesMax() / 8;
     }
+
+    /** A range is rewritten after this many removals between its ends: 512. */
+    int gapsMax() {
+        return pageBytes / 128;
+    }
 }

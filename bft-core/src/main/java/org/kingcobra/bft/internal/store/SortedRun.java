@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.model.Invariants;
 
 /** Immutable entries with distinct, ascending keys. */
 final class SortedRun {
@@ -148,6 +149,7 @@ final class SortedRun {
 
         SortedRun finish() {
             endPage();
+            Invariants.check(!pages.isEmpty(), "expected a run with entries");
             return new SortedRun(List.copyOf(pages), bytes);
         }
     }

@@ -10,7 +10,6 @@ import java.math.BigInteger;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.SortKey;
@@ -111,12 +110,11 @@ public final class KeyCodec<K> {
         return (K) new KeyReader(key).value(codec.shape());
     }
 
-    /** The two parts of a {@link SortKey#followedBy pair} whose first key has this type. */
-    @SuppressWarnings("unchecked") // The shape is that of K.
-    public Map.Entry<K, SortKey> split(SortKey pair) {
+    /** The second key of a {@link SortKey#followedBy pair} whose first key has this type. */
+    public SortKey second(SortKey pair) {
         KeyReader reader = new KeyReader(pair);
-        K first = (K) reader.value(codec.shape());
-        return Map.entry(first, pair.second(reader.position()));
+        reader.value(codec.shape());
+        return pair.second(reader.position());
     }
 
     static boolean isLater(Field field) {

@@ -103,7 +103,7 @@ public final class MapWorkload extends SingleServiceWorkload {
             switch (step.verb) {
                 case "put", "undo" -> step.keys().forEach(key -> texts.put(key, step.value()));
                 case "clear" ->
-                    texts.from(step.first).before(step.first + step.count).clear();
+                    texts.from(step.first).before(step.first + step.length / 2).clear();
                 case "pop" ->
                     step.keys().forEach(unused -> texts.first().ifPresent(entry -> texts.remove(entry.getKey())));
                 default -> {}
@@ -130,7 +130,8 @@ public final class MapWorkload extends SingleServiceWorkload {
     private static Stream<?> predict(Step step, NavigableMap<Integer, String> texts) {
         switch (step.verb) {
             case "put" -> step.keys().forEach(key -> texts.put(key, step.value()));
-            case "clear" -> texts.subMap(step.first, step.first + step.count).clear();
+            case "clear" ->
+                texts.subMap(step.first, step.first + step.length / 2).clear();
             case "pop" -> step.keys().forEach(unused -> texts.pollFirstEntry());
             default -> {}
         }
