@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -273,5 +274,24 @@ class IdempotencyServiceTest {
         group = ServiceHarness.with(
                 COUNTER, IdempotencyService.mount(Map.of(IdempotencyService.BUDGET_SETTING, "" + 2 * BUDGET_BYTES)));
         assertEquals(2 * expected, fill(ALICE), 8);
+    }
+
+    @Test
+    void byDefaultAnIdHoldsForADayAtTheDocumentedRate() {
+        Duration day = Duration.ofHours(24);
+        long budgetBytes = ((long) GroupConfig.Rules.usual().storedMebibytesMax() << 20) / 2;
+        // The budget of one second must hold that second's ids.
+        group = ServiceHarness.with(
+                COUNTER,
+                IdempotencyService.mount(
+                        IdempotencyService.DEFAULT_RETENTION, budgetBytes / day.toSeconds() * 60 / 62));
+        group.advance(Duration.ofDays(20_000));
+        counted("a");
+        flood(450, "x".repeat(45));
+        for (int minute = 0; minute < day.toMinutes(); minute += 12) {
+            group.advance(Duration.ofMinutes(12));
+        }
+        fill(ALICE);
+        assertEquals("1", counted("a"));
     }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +57,9 @@ class PageFilesTest extends LogScene {
         checkpoint(20, shared);
         storage.flipBit(last(LogFiles.PAGES), 50);
         log.pages().scrub(0);
-        assertEquals(shared, Iterables.getOnlyElement(log.pages().takeDamages()).page());
+        assertEquals(
+                List.of(shared),
+                log.pages().takeDamages().stream().map(PageFiles.Damage::page).toList());
         assertThrows(ArchiveException.class, shared::bytes);
         assertEquals(
                 Outcome.FAILED,
