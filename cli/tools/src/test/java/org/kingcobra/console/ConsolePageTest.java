@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -206,8 +205,7 @@ class ConsolePageTest {
                                 Optional.empty(),
                                 List.of(),
                                 0,
-                                List.of(),
-                                new TreeMap<>())),
+                                List.of())),
                         ""))
                 .toList();
         String page = ConsolePage.html(

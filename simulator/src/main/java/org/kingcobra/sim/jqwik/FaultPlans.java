@@ -137,10 +137,7 @@ public final class FaultPlans {
                 case CLOG ->
                     Combinators.combine(windows(), replicaIds(), replicaIds()).as(Fault.Clog::new);
                 case DISK ->
-                    Combinators.combine(
-                                    replicaIds(),
-                                    windows(),
-                                    Arbitraries.of(DiskFaultKind.FULL, DiskFaultKind.FAILING, DiskFaultKind.SLOW))
+                    Combinators.combine(replicaIds(), windows(), Arbitraries.of(DiskFaultKind.class))
                             .as(Fault.DiskFault::new);
                 case BYZANTINE ->
                     Combinators.combine(replicaIds(), windows(), Arbitraries.of(Behaviour.class))

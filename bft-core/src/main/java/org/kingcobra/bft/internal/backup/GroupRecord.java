@@ -93,8 +93,7 @@ public record GroupRecord(
                 rules.checkpointInterval(),
                 rules.clientsMax(),
                 rules.rememberedBytesMax(),
-                rules.pageBytes(),
-                (long) rules.storedMebibytesMax() << 20);
+                rules.pageBytes());
     }
 
     /** The content of its file, which ends with a SHA-256 of the rest. */
@@ -130,8 +129,7 @@ public record GroupRecord(
                         .setRememberedBytesMax(rules.rememberedBytesMax())
                         .setPageBytes(rules.pageBytes())
                         .setBatchEnvelopesMax(rules.batchEnvelopesMax())
-                        .setEnvelopeBytesMax(rules.envelopeBytesMax())
-                        .setStoredMebibytesMax(rules.storedMebibytesMax()))
+                        .setEnvelopeBytesMax(rules.envelopeBytesMax()))
                 .addAllServices(Lists.transform(services, ServiceRecord::encode))
                 .addAllSettings(settings.entrySet().stream()
                         .map(setting -> SettingProto.newBuilder()
@@ -168,8 +166,7 @@ public record GroupRecord(
                         rules.getRememberedBytesMax(),
                         rules.getPageBytes(),
                         rules.getBatchEnvelopesMax(),
-                        rules.getEnvelopeBytesMax(),
-                        rules.getStoredMebibytesMax()),
+                        rules.getEnvelopeBytesMax()),
                 encoded.getServicesList().stream().map(ServiceRecord::decode).toList(),
                 encoded.getSettingsList().stream()
                         .collect(ImmutableSortedMap.toImmutableSortedMap(

@@ -67,9 +67,7 @@ public final class LogSalvage {
 
     /** One snapshot, if all its pages are intact. */
     public Optional<Recovered.Snapshot> snapshot(ByteString owner, long sequence) {
-        return new SnapshotFiles(storage, owner)
-                .read(sequence)
-                .filter(found -> found.lostPages().isEmpty());
+        return new SnapshotFiles(storage, owner).read(sequence);
     }
 
     /** Passes on every intact record of an owner, also those after a damaged frame. */

@@ -206,8 +206,7 @@ public final class BackupProvider implements Backups.Provider {
                 rules.rememberedBytesMax(),
                 stored.group().rules().pageBytes(),
                 rules.batchEnvelopesMax(),
-                rules.envelopeBytesMax(),
-                rules.storedMebibytesMax());
+                rules.envelopeBytesMax());
     }
 
     private static GroupRecord mounting(GroupRecord group, List<Mount> mounts) {

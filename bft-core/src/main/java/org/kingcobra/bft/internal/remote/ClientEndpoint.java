@@ -318,8 +318,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                         .map(Digest::new),
                 report.getForeignPeersList(),
                 report.getDamagedFiles(),
-                report.getServicesList().stream().map(LinkCodec::service).toList(),
-                LinkCodec.storage(report));
+                report.getServicesList().stream().map(LinkCodec::service).toList());
         return new MemberStatus(
                 replicaId,
                 holder.key(),

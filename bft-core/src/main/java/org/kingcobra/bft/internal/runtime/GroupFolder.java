@@ -191,8 +191,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                     number.applyAsInt("rememberedBytesMax"),
                     number.applyAsInt("pageBytes"),
                     number.applyAsInt("batchEnvelopesMax"),
-                    number.applyAsInt("envelopeBytesMax"),
-                    number.applyAsInt("storedMebibytesMax"));
+                    number.applyAsInt("envelopeBytesMax"));
             checkArgument(text.equals(rulesText(rules)), "its digest differs");
 
             return rules;
@@ -213,8 +212,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                 "rememberedBytesMax " + rules.rememberedBytesMax(),
                 "pageBytes " + rules.pageBytes(),
                 "batchEnvelopesMax " + rules.batchEnvelopesMax(),
-                "envelopeBytesMax " + rules.envelopeBytesMax(),
-                "storedMebibytesMax " + rules.storedMebibytesMax());
+                "envelopeBytesMax " + rules.envelopeBytesMax());
         return text + "\ndigest " + Digest.of(ByteString.copyFromUtf8(text)) + "\n";
     }
 

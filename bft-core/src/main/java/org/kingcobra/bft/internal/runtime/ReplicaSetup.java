@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.runtime;
 
-import com.google.common.primitives.Ints;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,12 +20,14 @@ import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 /**
  * The settings and resources of one replica, which outlast its restarts. Both kinds of group derive them here, from the group's
  * rules and the {@link EngineSettings}.
+ *
+ * @param inboxBytes the capacity of each queue of the {@link Inbox}
  */
 public record ReplicaSetup(
         GroupRecord group,
         List<Mount> mounts,
         OrderSettings order,
-        HeapShares heap,
+        long inboxBytes,
         ReplicaDisk disk,
         SignatureCheck signatures) {
     /** A checkpoint digests every page that changed, which under random writes is the whole state. */
@@ -46,7 +47,7 @@ public record ReplicaSetup(
                 group,
                 mounts,
                 orderSettings(group.rules(), settings),
-                heap,
+                heap.verified(),
                 new ReplicaDisk(folder, settings.formatVersion()),
                 signatures);
     }
@@ -103,11 +104,7 @@ public record ReplicaSetup(
         int copies = options.folder().isPresent() ? replicas : 1;
         EngineSettings settings = options.settings();
         return rulesForHeap(
-                heapBytes / replicas,
-                heapBytes / copies,
-                settings.batchEnvelopesMax(),
-                settings.envelopeBytesMax(),
-                options.folder().isPresent());
+                heapBytes / replicas, heapBytes / copies, settings.batchEnvelopesMax(), settings.envelopeBytesMax());
     }
 
     /**
@@ -117,11 +114,11 @@ public record ReplicaSetup(
      * @param batchHeapBytes the heap for one copy of the batches, which replicas in one JVM may share
      */
     public static GroupConfig.Rules rulesForHeap(
-            long replicaHeapBytes, long batchHeapBytes, int batchEnvelopesMax, int envelopeBytesMax, boolean isOnDisk) {
+            long replicaHeapBytes, long batchHeapBytes, int batchEnvelopesMax, int envelopeBytesMax) {
         int window = OrderSettings.DEFAULT.window();
         long batches = batchHeapBytes / KEPT_BATCHES_SHARE / envelopeBytesMax;
         int checkpointInterval = (int) Math.max(window, Math.min(CHECKPOINT_INTERVAL_MAX, (batches - window) / 2));
-        ExecutionLimits limits = new ExecutionLimits(window, checkpointInterval).withinHeap(replicaHeapBytes, isOnDisk);
+        ExecutionLimits limits = new ExecutionLimits(window, checkpointInterval).withinHeap(replicaHeapBytes);
         return new GroupConfig.Rules(
                 window,
                 checkpointInterval,
@@ -129,17 +126,7 @@ public record ReplicaSetup(
                 Math.toIntExact(limits.rememberedBytesMax()),
                 limits.pageBytes(),
                 batchEnvelopesMax,
-                envelopeBytesMax,
-                Ints.saturatedCast(Math.max(1, limits.storedBytesMax() >> 20)));
-    }
-
-    /** The capacity of each queue of the {@link Inbox}. */
-    long inboxBytes() {
-        return heap.verified();
-    }
-
-    HeapCheck heapCheck() {
-        return new HeapCheck(heap, limits());
+                envelopeBytesMax);
     }
 
     ExecutionLimits limits() {
@@ -147,6 +134,6 @@ public record ReplicaSetup(
     }
 
     ReplicaSetup withMounts(List<Mount> newMounts) {
-        return new ReplicaSetup(group, newMounts, order, heap, disk, signatures);
+        return new ReplicaSetup(group, newMounts, order, inboxBytes, disk, signatures);
     }
 }

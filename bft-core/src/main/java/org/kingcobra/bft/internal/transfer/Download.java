@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
-import org.kingcobra.bft.state.PageStore;
 import org.kingcobra.bft.state.StateImage;
 
 /**
@@ -50,7 +49,6 @@ final class Download {
     private final long usualMicros;
     private final long timeoutMicros;
     private final TreeMap<Digest, Page> verified;
-    private final PageStore store;
     /** The open requests: the time of each, by chunk and donor. */
     private final TreeBasedTable<Integer, Integer, Long> inFlight = TreeBasedTable.create();
 
@@ -102,7 +100,6 @@ final class Download {
         this.usualMicros = settings.answerMicros();
         this.timeoutMicros = settings.answerMicros() << peers.doublings();
         this.verified = verified.byDigest();
-        this.store = verified.store();
         this.effects = effects;
     }
 
@@ -114,8 +111,8 @@ final class Download {
      */
     record Donors(List<Integer> replicaIds, int oneCorrect, int doublings) {}
 
-    /** Verified chunks by their digests, and the store to which each page goes when it arrives. */
-    record Verified(TreeMap<Digest, Page> byDigest, PageStore store) {}
+    /** Verified chunks by their digests. */
+    record Verified(TreeMap<Digest, Page> byDigest) {}
 
     Certificate target() {
         return target;
@@ -342,13 +339,11 @@ final class Download {
             return;
         }
         Digest expected = Objects.requireNonNull(chunks[chunk]);
-        Page page = Page.of(answer.bytes());
-        if (page.digest().equals(expected)) {
+        if (Digest.of(answer.bytes()).equals(expected)) {
             answered(from, chunk);
             missing.remove(expected);
-            boolean isIndex = chunk >= manifest.orElseThrow().pages();
-            verified.put(expected, isIndex ? page : store.put(page));
-            if (isIndex) {
+            verified.put(expected, Page.of(answer.bytes()));
+            if (chunk >= manifest.orElseThrow().pages()) {
                 readAllEqualTo(expected);
             }
         } else if (wasAsked(from, chunk)) {

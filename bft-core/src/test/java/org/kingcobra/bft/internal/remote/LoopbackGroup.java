@@ -61,8 +61,7 @@ public final class LoopbackGroup implements AutoCloseable {
                 usual.rememberedBytesMax(),
                 usual.pageBytes(),
                 usual.batchEnvelopesMax(),
-                usual.envelopeBytesMax(),
-                usual.storedMebibytesMax());
+                usual.envelopeBytesMax());
         SortedMap<Integer, Address> addresses = new TreeMap<>();
         IntStream.range(0, n).forEach(replicaId -> addresses.put(replicaId, FreeAddresses.next()));
         Genesis genesis = new Genesis(

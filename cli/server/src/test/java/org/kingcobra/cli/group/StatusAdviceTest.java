@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.GroupStatus;
@@ -36,8 +35,7 @@ class StatusAdviceTest {
                             Optional.of(history),
                             List.of(foreignPeers),
                             0,
-                            List.of(),
-                            new TreeMap<>())));
+                            List.of())));
         }
     }
 
