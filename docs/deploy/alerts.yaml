@@ -106,6 +106,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Syncs of replica {{ $labels.replica }} take over 100 ms. Give it a faster disk."
+      - alert: KingCobraStoreFillsUp
+        expr: quantile by (job, store) (0.5, kingcobra_stored_bytes{store!="file system"} / kingcobra_capacity_bytes) > 0.4
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The store '{{ $labels.store }}' is 40 % full, and one client alone gets half. Remove entries, or raise its capacity."
+      - alert: KingCobraHeapFillsUp
+        expr: sum by (job, instance) (jvm_memory_used_bytes{job=~"kingcobra.*", area="heap"}) / sum by (job, instance) (jvm_memory_max_bytes{area="heap"}) > 0.85
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} stays 85 % full. Start it with a larger -Xmx."
       - alert: KingCobraDiskFillsUp
         expr: disk_free_bytes{job=~"kingcobra.*"} / disk_total_bytes < 0.15
         for: 5m

@@ -15,6 +15,7 @@ public final class PlantedBugs {
             .addAll(RecoveryBugs.memory())
             .addAll(RecoveryBugs.catchingUp())
             .addAll(RecoveryBugs.restoring())
+            .addAll(StoreBugs.all())
             .addAll(OperationBugs.reconfiguration())
             .addAll(OperationBugs.logCuts())
             .addAll(OperationBugs.reads())

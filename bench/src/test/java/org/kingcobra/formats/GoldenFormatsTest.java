@@ -138,7 +138,7 @@ class GoldenFormatsTest {
             memory.append(FormatSamples.TEXT);
         }
         addFile("signed");
-        GroupConfig.Rules rules = new GroupConfig.Rules(8, 16, 8_192, 1 << 26, 1 << 16, 400, 1 << 22);
+        GroupConfig.Rules rules = new GroupConfig.Rules(8, 16, 8_192, 1 << 26, 1 << 16, 400, 1 << 22, 5_120);
         Genesis genesis = new Genesis(
                 rules.commitIn(Digest.ZERO.bytes()),
                 FormatSamples.GENESIS.replicas(),

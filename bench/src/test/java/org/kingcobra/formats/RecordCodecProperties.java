@@ -32,8 +32,8 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
-import org.kingcobra.bft.internal.typed.SortKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -283,19 +283,18 @@ class RecordCodecProperties {
         List<Object> first = ValueDrawer.fieldsOf(type.value(random));
         List<Object> second = ValueDrawer.fieldsOf(type.value(random));
         Collections.copy(second, first.subList(0, random.nextInt(first.size() + 1))); // Later fields decide too.
-        SortKey<Object> one = keys.of(ValueDrawer.make(type.newer(), first.toArray()), 2);
-        SortKey<Object> other = keys.of(ValueDrawer.make(type.newer(), second.toArray()), 2);
+        SortKey one = keys.of(ValueDrawer.make(type.newer(), first.toArray()), 2);
+        SortKey other = keys.of(ValueDrawer.make(type.newer(), second.toArray()), 2);
 
         assertEquals(
                 Integer.signum(compare(first, second)),
                 Integer.signum(one.compareTo(other)),
                 () -> first + " and " + second);
-        assertEquals(one, keys.decode(keys.encode(one)));
+        assertEquals(first, ValueDrawer.fieldsOf(keys.decode(one)));
+        assertEquals(other, keys.second(one.followedBy(other)));
         assertEquals(one.compareTo(other) < 0, one.next().compareTo(other) <= 0);
         for (int length = 0; length <= first.size(); length++) {
-            SortKey<Object> prefix = keys.prefix(first.subList(0, length));
-            boolean isSelected = prefix.compareTo(other) <= 0
-                    && prefix.afterPrefix().map(end -> other.compareTo(end) < 0).orElse(true);
+            boolean isSelected = keys.prefix(first.subList(0, length)).contains(other);
             assertEquals(first.subList(0, length).equals(second.subList(0, length)), isSelected);
         }
     }

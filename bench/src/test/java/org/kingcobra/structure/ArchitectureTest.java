@@ -61,7 +61,7 @@ class ArchitectureTest {
     /** The code of bft-core that must give equal effects for equal input, on every replica. */
     private static final String REPLICATED_CORE = "bft bft.model bft.state bft.schema bft.service bft.time "
             + "bft.idempotency bft.verify bft.membership bft.internal.execution bft.internal.message bft.internal.order "
-            + "bft.internal.pool bft.internal.transfer bft.internal.log";
+            + "bft.internal.pool bft.internal.transfer bft.internal.log bft.internal.store";
 
     /** The code without threads, clocks, chance, files or sockets. */
     private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
@@ -72,7 +72,7 @@ class ArchitectureTest {
 
     /** The files under the pure log, and the thread that writes them. */
     private static final String REAL_FILES =
-            "FileStorage FileDescriptors ReplicaFolder ArchiveFolder ReadOnlyStorage SetAsideFolder";
+            "FileStorage FileDescriptors ReplicaFolder ArchiveFolder ReadOnlyStorage SetAsideFolder FileReaders";
 
     /** The packages that each package of bft-core may use beside {@code model}, {@code text} and {@code util}, by the last part of their names. */
     private static final String CORE_LAYERS = """
@@ -86,10 +86,11 @@ class ArchitectureTest {
             schema: state
             bft: crypto membership schema state
             admin: bft crypto membership state
-            typed: bft schema state text
-            service: bft schema state typed
+            store: schema state
+            typed: bft schema state store text
+            service: bft schema state store typed
             time: bft schema service state
-            idempotency: bft schema service state
+            idempotency: bft schema service state store
             events: bft schema typed
             metrics: bft
             message: crypto membership wire
@@ -97,7 +98,7 @@ class ArchitectureTest {
             order: crypto membership message pool
             transfer: membership message order state wire
             log: bft message order state wire
-            execution: bft crypto membership message order pool schema state typed wire
+            execution: bft crypto membership message order pool schema state store typed wire
             client: bft crypto execution membership message typed wire
             testing: bft crypto execution membership message schema service state verify wire
             replica: bft crypto execution log membership message order pool state transfer wire

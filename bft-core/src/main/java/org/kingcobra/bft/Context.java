@@ -54,11 +54,6 @@ public interface Context {
         return false;
     }
 
-    /** The heap of one replica that the group's rules assume, from 64 MiB to 2 GiB. It is equal on all replicas. */
-    default long heapBytes() {
-        return 2L << 30;
-    }
-
     /**
      * A service that numbers things must continue above this number. It is 0 until the group is recovered. Then it lies above
      * all numbers that the lost batches may have given out. {@code Invocation.nextId} obeys it.

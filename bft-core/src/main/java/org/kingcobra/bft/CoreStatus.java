@@ -76,10 +76,12 @@ public enum CoreStatus implements Status {
     REFUSED(40),
     /** No service in force has a command or query of this name. A new one is unknown until its version is in force. */
     UNKNOWN_REQUEST(41),
-    /** The client would hold more of a typed service's capacity than would be left for all others. */
+    /** The client would hold more of a typed service's capacity, or of the group's, than would be left for all others. */
     STORAGE_QUOTA_EXHAUSTED(42),
     /** The request needs an index that the group is still building after an upgrade: ask again later. */
     INDEX_NOT_READY(43),
+    /** The command would store a key of more than 2 KiB in a map or an index. */
+    KEY_TOO_LONG(44),
     /**
      * The client's records are neither an older nor a newer version of the group's, so the request was not executed. The
      * result has the group's types, and a typed call names the difference.

@@ -69,6 +69,8 @@ public record GroupConfig(
      * @param pageBytes the size of a page of the state
      * @param batchEnvelopesMax the most envelopes in a batch
      * @param envelopeBytesMax the largest envelope
+     * @param storedMebibytesMax the size of the maps, retained events and request ids of all services together. It is ten times
+     *     a replica's heap, or an eighth of it in a group without a folder
      */
     public record Rules(
             int window,
@@ -77,7 +79,8 @@ public record GroupConfig(
             int rememberedBytesMax,
             int pageBytes,
             int batchEnvelopesMax,
-            int envelopeBytesMax) {
+            int envelopeBytesMax,
+            int storedMebibytesMax) {
         /** The rules for replicas with a Java heap of at least {@code heapBytes} each. */
         public static Rules forHeap(long heapBytes) {
             return Replicas.network().rules(heapBytes);
@@ -98,6 +101,7 @@ public record GroupConfig(
                     .add(pageBytes)
                     .add(batchEnvelopesMax)
                     .add(envelopeBytesMax)
+                    .add(storedMebibytesMax)
                     .digest();
             int half = Genesis.NONCE_BYTES / 2;
             return nonce.substring(0, half).concat(digest.bytes().substring(half));

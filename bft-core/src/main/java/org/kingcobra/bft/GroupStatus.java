@@ -1,14 +1,17 @@
 package org.kingcobra.bft;
 
+import com.google.common.collect.ImmutableSortedMap;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Usage;
 
 /**
  * The reports of a group's replicas about themselves. They are not verified: a faulty replica may report anything.
@@ -55,6 +58,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param foreignPeers the replicas that last announced another history to it
      * @param damagedFiles how many it has found and replaced since its start
      * @param services its mounts and their versions, by ascending tag; empty until it has started
+     * @param storage see {@link ReplicaMetrics#storage}
      */
     public record SelfReport(
             long sequence,
@@ -66,10 +70,12 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Optional<Digest> history,
             List<Integer> foreignPeers,
             long damagedFiles,
-            List<ServiceStatus> services) {
+            List<ServiceStatus> services,
+            SortedMap<String, Usage> storage) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             services = List.copyOf(services);
+            storage = ImmutableSortedMap.copyOf(storage);
         }
     }
 

@@ -1,10 +1,19 @@
 package org.kingcobra.bft;
 
+import java.util.SortedMap;
+import org.kingcobra.bft.model.Usage;
+
 /**
  * The health and the counters of one replica (docs/reference/metrics.md). No method waits for the replica's thread.
  * {@code org.kingcobra.bft.metrics.ReplicaMeters} binds them to Micrometer.
  */
 public interface ReplicaMetrics {
+    /** In {@link #storage}: all services together, within {@link GroupConfig.Rules#storedMebibytesMax}. */
+    String ALL_SERVICES = "all services";
+
+    /** In {@link #storage}: the file system of the replica's folder. */
+    String FILE_SYSTEM = "file system";
+
     /** The replica's id. */
     int replica();
 
@@ -22,6 +31,12 @@ public interface ReplicaMetrics {
 
     /** How often a peer has shown this misbehaviour, since the process started. */
     long count(int peer, Conduct conduct);
+
+    /**
+     * How full each store is, at most about a second ago. A typed service has its name, with {@code /events} or {@code /ids} for
+     * its retained events and request ids. The others are {@link #ALL_SERVICES} and {@link #FILE_SYSTEM}.
+     */
+    SortedMap<String, Usage> storage();
 
     /** Adds a listener, which cannot be removed. Phases are timed only if there is a listener. */
     void listen(MetricsListener listener);
@@ -46,7 +61,7 @@ public interface ReplicaMetrics {
         SPLIT,
         /** It has not heard from a quorum for five seconds. */
         NO_QUORUM,
-        /** It lacks batches that f+1 replicas had executed five seconds ago, or files of its archive. */
+        /** It lacks batches that f+1 replicas had executed five seconds ago, or pages or files that its disk has lost. */
         LAGGING,
         /** It is new or amnesiac, and the group has not admitted it as a voter yet. */
         NOT_VOTING,
@@ -133,5 +148,8 @@ public interface ReplicaMetrics {
 
         /** Announces a peer. It is called at least once for each peer, including those known before. */
         void peerKnown(int peer);
+
+        /** Announces a key of {@link #storage}, likewise. */
+        default void storeKnown(String store) {}
     }
 }

@@ -9,6 +9,7 @@ import org.kingcobra.sim.internal.group.FaultFreeRuns;
 import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.internal.workload.MapWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
@@ -62,6 +63,9 @@ public final class Simulation {
         Swarm swarm = Swarm.draw(random, replicas);
 
         FaultPlan plan = PlanGenerator.generate(random, swarm);
+        if (workload instanceof MapWorkload) {
+            plan = PlanGenerator.withRot(RandomStream.named(seed, "rot"), swarm, plan);
+        }
         Scenario drawn = Scenario.builder()
                 .replicas(replicas)
                 .seed(seed)

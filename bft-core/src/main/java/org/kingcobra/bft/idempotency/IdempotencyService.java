@@ -46,17 +46,14 @@ public final class IdempotencyService {
     /** The name of the service's mount. */
     public static final String NAME = "idempotency";
     /** How long an id holds, unless the mount names another time. */
-    public static final Duration DEFAULT_RETENTION = Duration.ofMinutes(10);
+    public static final Duration DEFAULT_RETENTION = Duration.ofHours(24);
     /** The service setting of {@code group.yaml} that names the retention in seconds. It may be missing. */
     public static final String RETENTION_SETTING = "requestIdSeconds";
 
-    /** The service setting that names the heap for all ids on each replica, in bytes. It may be missing. */
+    /** The service setting that names the bytes that all ids may store. It may be missing. */
     public static final String BUDGET_SETTING = "requestIdBytes";
 
     private static final Duration RETENTION_MAX = Duration.ofDays(3_650);
-
-    /** The default budget is this part of a replica's heap. */
-    private static final int HEAP_SHARE = 4;
 
     /**
      * Executes a payload, unless the id has a final outcome. A repeat must have the same service, payload and note.
@@ -111,16 +108,15 @@ public final class IdempotencyService {
     public record Outcome(Reply reply, boolean isFinal, long sequence, long agreedTimeMicros) {}
 
     private final OutcomeStore outcomes;
-    private final OptionalLong budgetBytes;
 
     /** It is false between two commands, and so no part of the state. */
     private boolean isForwarding;
 
     private IdempotencyService(Definition service, Duration retention, OptionalLong budgetBytes) {
-        this.budgetBytes = budgetBytes;
+
         service.setting("retention", retention);
         service.setting("budgetBytes", budgetBytes.orElse(0));
-        outcomes = new OutcomeStore(service, TimeUnit.MICROSECONDS.convert(retention));
+        outcomes = new OutcomeStore(service, TimeUnit.MICROSECONDS.convert(retention), budgetBytes);
         Definition outermost = service.guardedBy(call -> call.require(!isForwarding, IdempotencyStatus.NESTED_ID));
         outermost.command(ExecuteOnce.class, this::once);
         outermost.command(
@@ -133,7 +129,7 @@ public final class IdempotencyService {
 
     /**
      * Mounts the service. It reaches every typed service, and others with lower tags. Ids hold for
-     * {@link #DEFAULT_RETENTION}, and may take a quarter of {@link org.kingcobra.bft.Context#heapBytes}.
+     * {@link #DEFAULT_RETENTION}, and may take half of {@link org.kingcobra.bft.GroupConfig.Rules#storedMebibytesMax}.
      */
     public static Mount mount() {
         return mount(DEFAULT_RETENTION);
@@ -151,7 +147,7 @@ public final class IdempotencyService {
     /**
      * As {@link #mount(Duration)}, with another budget.
      *
-     * @param budgetBytes the heap for all ids on each replica. An id takes about 270 bytes and its answer
+     * @param budgetBytes the bytes that all ids may store. An id takes about 130 bytes and its answer
      * @throws IllegalArgumentException also if the budget is below 1 byte
      */
     public static Mount mount(Duration retention, long budgetBytes) {
@@ -190,11 +186,11 @@ public final class IdempotencyService {
         call.require(
                 command.firstSentMicros() <= 0 || command.firstSentMicros() > outcomes.expiredUntilMicros(),
                 IdempotencyStatus.ID_TOO_OLD);
-        if (!outcomes.makeRoom(call, budgetBytes.orElse(call.context().heapBytes() / HEAP_SHARE))) {
+        if (!outcomes.makeRoom(call)) {
             // The command is effective, because the ids that it has dropped must stay dropped.
             RefusedException full = new RefusedException(
                     IdempotencyStatus.NO_ROOM_FOR_IDS,
-                    "this key's request ids fill its share of the memory: repeat the command later, under the same id");
+                    "this key's request ids fill its share of the storage: repeat the command later, under the same id");
             return new Outcome(full.reply(), false, call.ordered().sequence(), call.nowMicros());
         }
         // Nothing can undo a StateMachine's command. So nothing after this line may refuse, or run out of work.

@@ -1,14 +1,19 @@
 package org.kingcobra.bft.idempotency;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.math.RoundingMode;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.OptionalLong;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
+import org.kingcobra.bft.internal.store.Accounts;
+import org.kingcobra.bft.internal.store.NumberedMap;
+import org.kingcobra.bft.internal.store.RunMap;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.Namespace;
@@ -16,19 +21,18 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * The final outcomes of request ids, within a budget of heap. They are kept encoded, so their charge is their heap.
+ * The final outcomes of request ids, within a budget of stored bytes. They lie on disk, as the entries of maps do.
  *
  * <p>An id's age is counted in the ticks of a timer. Agreed time leaps after an outage or a recovery, just when callers
  * repeat their commands. Such a leap is one tick.
  *
- * <p>Expired ids are dropped when new ones come, oldest first. While all ids together take little memory, none ages.
+ * <p>Expired ids are dropped when new ones come, oldest first. While all ids together take little space, none ages.
  */
 @Namespace(IdempotencyService.NAME)
 final class OutcomeStore {
@@ -38,14 +42,24 @@ final class OutcomeStore {
 
     /** Ids age only while they take more than this part of the budget. */
     private static final int SPARE_SHARE = 16;
+
+    private static final long SPARE_BYTES_MAX = 32 << 20;
     /** A key may hold this many times the free bytes: the dynamic threshold of Choudhury and Hahne (1998). */
     private static final int HELD_PER_FREE = 2;
 
-    /** The heap of an id beside its encoded outcome, or of a key's account. */
-    private static final int ENTRY_BYTES = 200;
+    /** The default budget is this part of the group's storage. */
+    private static final int STORAGE_PARTS = 2;
 
-    private static final int IDS_PER_RUN = 64;
-    private static final int RUNS_DROPPED_MAX = 16;
+    /** An id takes this much beside its outcome: its slot twice, its lengths, and perhaps an account. */
+    private static final int ENTRY_BYTES = 56;
+
+    private static final int SLOT_BYTES = 16;
+    private static final int IDS_PER_COHORT = 64;
+    private static final int COHORTS_DROPPED_MAX = 16;
+
+    /** Dropping an id reads its outcome. It ends after this much work, so that large outcomes never use up a command's share. */
+    private static final int DROP_STEPS = 1 << 18;
+
     private static final int BYTES_PER_STEP = 4;
 
     /**
@@ -56,43 +70,8 @@ final class OutcomeStore {
      */
     record Recorded(Digest command, Outcome outcome, Optional<ExecuteOnce> kept) {}
 
-    /** 128 bits of the digest of a key and an id. A key that finds a collision among its own ids harms only itself. */
-    private record Slot(long high, long low) implements Comparable<Slot> {
-        static final int SIZE_BYTES = 2 * Long.BYTES;
-
-        static final Codec<Slot> CODEC = new Codec<>() {
-            @Override
-            public ByteString encode(Slot slot) {
-                return LONG.encode(slot.high).concat(LONG.encode(slot.low));
-            }
-
-            @Override
-            public Slot decode(ByteString bytes) throws MalformedStateException {
-                if (bytes.size() != SIZE_BYTES) {
-                    throw new MalformedStateException("expected 16 bytes for an id, got " + bytes.size());
-                }
-                return read(bytes.asReadOnlyByteBuffer());
-            }
-        };
-
-        static Slot of(ClientId key, String id) {
-            return read(Digest.of(key.key().concat(ByteString.copyFromUtf8(id)))
-                    .bytes()
-                    .asReadOnlyByteBuffer());
-        }
-
-        static Slot read(ByteBuffer bytes) {
-            return new Slot(bytes.getLong(), bytes.getLong());
-        }
-
-        @Override
-        public int compareTo(Slot other) {
-            return high != other.high ? Long.compare(high, other.high) : Long.compare(low, other.low);
-        }
-    }
-
     /** Ids that came one after the other, the last of them at this tick and agreed time. They are dropped together. */
-    private record Run(long tick, long lastMicros, ByteString slots) {}
+    private record Cohort(long tick, long lastMicros, ByteString slots) {}
 
     private record Clock(long tick, boolean isRunning) {}
 
@@ -103,30 +82,39 @@ final class OutcomeStore {
     private final long tickMicros;
     private final WorkMeter work;
     /** Each value is the account in eight bytes, then the encoded {@link Recorded}. */
-    private final ReplicatedMap<Slot, ByteString> outcomes;
+    private final RunMap outcomes;
     /** By ascending number, so the oldest is first. */
-    private final ReplicatedMap<Long, Run> runs;
+    private final NumberedMap<Cohort> cohorts;
 
-    private final ReplicatedMap<Long, Long> bytesByAccount;
-    private final ReplicatedCell<Long> totalBytes;
+    private final Accounts accounts;
+    private final StorageBudget group;
+    private final OptionalLong ownBudgetBytes;
     private final ReplicatedCell<Clock> clock;
     private final ReplicatedCell<Long> expiredUntilMicros;
 
-    OutcomeStore(Definition service, long retentionMicros) {
+    OutcomeStore(Definition service, long retentionMicros, OptionalLong budgetBytes) {
         tickMicros = LongMath.divide(retentionMicros, TICKS_PER_RETENTION, RoundingMode.CEILING);
         StateSpace space = service.space();
         work = space.work();
-        outcomes = space.map("outcomes", Slot.CODEC, Codec.BYTES);
-        runs = space.map("runs", Codec.LONG, RecordCodec.of(Run.class));
-        bytesByAccount = space.map("accounts", Codec.LONG, Codec.LONG);
-        totalBytes = space.cell("bytes", Codec.LONG, 0L);
+        outcomes = RunMap.in(space, "outcomes");
+        cohorts = new NumberedMap<>(space, "cohorts", RecordCodec.of(Cohort.class));
+        accounts = new Accounts(space, "");
+        ownBudgetBytes = budgetBytes;
+        group = space.journal().storage();
+        group.register(space, "/ids", accounts::totalBytes, this::budgetBytes);
         clock = space.cell("clock", RecordCodec.of(Clock.class), new Clock(0, false));
         expiredUntilMicros = space.cell("expired-until", Codec.LONG, 0L);
         service.timer(Tick.class, (tick, call) -> tick(call));
     }
 
+    /** 128 bits of the digest of a key and an id. A key that finds a collision among its own ids harms only itself. */
+    private static SortKey slotOf(ClientId key, String id) {
+        return SortKey.of(
+                Digest.of(key.key().concat(ByteString.copyFromUtf8(id))).bytes().substring(0, SLOT_BYTES));
+    }
+
     Optional<Recorded> find(ClientId key, String id) {
-        return outcomes.get(Slot.of(key, id)).map(stored -> {
+        return Optional.ofNullable(outcomes.get(slotOf(key, id))).map(stored -> {
             work.spend(stored.size() / BYTES_PER_STEP);
             return RECORDED.tryDecode(stored.substring(Long.BYTES)).orElseThrow();
         });
@@ -141,12 +129,15 @@ final class OutcomeStore {
      * Drops some expired ids, and returns whether the client may add one. The size of the outcome is not known yet, so
      * the last one that is admitted may exceed the budget.
      */
-    boolean makeRoom(Invocation call, long budgetBytes) {
-        long account = accountOf(call.client());
-        if (usedBytes() > budgetBytes / SPARE_SHARE) {
+    boolean makeRoom(Invocation call) {
+        long account = Accounts.of(call.client());
+        if (accounts.totalBytes() > Math.min(SPARE_BYTES_MAX, budgetBytes() / SPARE_SHARE) || !hasRoom(account)) {
             int dropped = 0;
-            while (hasExpiredRun() && dropped < (hasRoom(account, budgetBytes) ? 1 : RUNS_DROPPED_MAX)) {
-                dropOldestRun();
+            long stepsBefore = work.stepsLeft();
+            while (stepsBefore - work.stepsLeft() < DROP_STEPS
+                    && hasExpiredCohort()
+                    && dropped < (hasRoom(account) ? 1 : COHORTS_DROPPED_MAX)) {
+                dropOldestCohort();
                 dropped++;
             }
             if (!clock.get().isRunning()) {
@@ -154,81 +145,74 @@ final class OutcomeStore {
                 call.afterMicros(tickMicros, new Tick());
             }
         }
-        return hasRoom(account, budgetBytes);
+        return hasRoom(account);
     }
 
-    /** Records an outcome. It counts its work, and never refuses. */
+    /** Records the outcome of an id that has none. It counts its work, and never refuses. */
     void add(ClientId key, String id, Recorded recorded) {
-        Slot slot = Slot.of(key, id);
-        ByteString stored = joined(Codec.LONG.encode(accountOf(key)), RECORDED.encode(recorded));
+        SortKey slot = slotOf(key, id);
+        ByteString stored = joined(Codec.LONG.encode(Accounts.of(key)), RECORDED.encode(recorded));
         work.count(stored.size() / BYTES_PER_STEP);
-        outcomes.put(slot, stored);
-        book(accountOf(key), ENTRY_BYTES + stored.size());
+        outcomes.write(slot, null, stored);
+        accounts.book(Accounts.of(key), ENTRY_BYTES + stored.size());
 
-        Map.Entry<Long, Run> last = runs.view().lastEntry();
         long tick = clock.get().tick();
-        boolean continues = last != null
-                && last.getValue().tick() == tick
-                && last.getValue().slots().size() < IDS_PER_RUN * Slot.SIZE_BYTES;
-        long number = last == null ? 0 : last.getKey() + (continues ? 0 : 1);
-        ByteString earlier = runs.get(number).map(Run::slots).orElse(ByteString.EMPTY);
-        runs.put(
-                number, new Run(tick, recorded.outcome().agreedTimeMicros(), joined(earlier, Slot.CODEC.encode(slot))));
+        Optional<Map.Entry<Long, Cohort>> last = cohorts.last();
+        Optional<ByteString> open = last.map(Map.Entry::getValue)
+                .filter(cohort -> cohort.tick() == tick && cohort.slots().size() < IDS_PER_COHORT * SLOT_BYTES)
+                .map(Cohort::slots);
+        cohorts.put(
+                last.map(Map.Entry::getKey).orElse(0L) + (open.isPresent() ? 0 : 1),
+                new Cohort(
+                        tick,
+                        recorded.outcome().agreedTimeMicros(),
+                        open.orElse(ByteString.EMPTY).concat(slot.toByteString())));
     }
 
     /** The clock stops when all ids have expired, so an idle group has no timer. */
     private void tick(Invocation call) {
         long tick = clock.get().tick() + 1;
-        boolean hasYoungIds =
-                !runs.isEmpty() && tick - runs.view().lastEntry().getValue().tick() < TICKS_TO_EXPIRY;
+        boolean hasYoungIds = cohorts.last()
+                .filter(cohort -> tick - cohort.getValue().tick() < TICKS_TO_EXPIRY)
+                .isPresent();
         clock.set(new Clock(tick, hasYoungIds));
         if (hasYoungIds) {
             call.afterMicros(tickMicros, new Tick());
         }
     }
 
-    private boolean hasExpiredRun() {
-        return !runs.isEmpty()
-                && clock.get().tick() - runs.view().firstEntry().getValue().tick() >= TICKS_TO_EXPIRY;
+    private boolean hasExpiredCohort() {
+        return cohorts.first()
+                .filter(cohort -> clock.get().tick() - cohort.getValue().tick() >= TICKS_TO_EXPIRY)
+                .isPresent();
     }
 
-    private void dropOldestRun() {
-        Map.Entry<Long, Run> oldest = runs.view().firstEntry();
-        ByteBuffer slots = oldest.getValue().slots().asReadOnlyByteBuffer();
-        Map<Long, Long> changes = new TreeMap<>();
-        while (slots.hasRemaining()) {
-            Slot slot = Slot.read(slots);
-            ByteString stored = outcomes.get(slot).orElseThrow();
-            outcomes.remove(slot);
-            changes.merge(stored.asReadOnlyByteBuffer().getLong(), -(long) (ENTRY_BYTES + stored.size()), Long::sum);
+    private void dropOldestCohort() {
+        long stepsBefore = work.stepsLeft();
+        Map.Entry<Long, Cohort> oldest = cohorts.removeFirst();
+        Cohort cohort = oldest.getValue();
+        ByteString slots = cohort.slots();
+        do {
+            SortKey slot = SortKey.of(slots.substring(0, SLOT_BYTES));
+            ByteString stored = requireNonNull(outcomes.get(slot));
+            outcomes.write(slot, stored, null);
+            accounts.book(stored.asReadOnlyByteBuffer().getLong(), -(ENTRY_BYTES + stored.size()));
+            slots = slots.substring(SLOT_BYTES);
+        } while (!slots.isEmpty() && stepsBefore - work.stepsLeft() < DROP_STEPS);
+        if (!slots.isEmpty()) {
+            cohorts.put(oldest.getKey(), new Cohort(cohort.tick(), cohort.lastMicros(), slots));
         }
-        changes.forEach(this::book);
-        runs.remove(oldest.getKey());
         // Agreed time lags behind the clocks of senders, so a tick is added.
-        expiredUntilMicros.set(LongMath.saturatedAdd(oldest.getValue().lastMicros(), tickMicros));
+        expiredUntilMicros.set(LongMath.saturatedAdd(cohort.lastMicros(), tickMicros));
     }
 
-    private boolean hasRoom(long account, long budgetBytes) {
-        return bytesByAccount.getOrDefault(account, 0L) / HELD_PER_FREE < budgetBytes - usedBytes();
+    private boolean hasRoom(long account) {
+        return accounts.heldBy(account) / HELD_PER_FREE
+                < Math.min(budgetBytes() - accounts.totalBytes(), group.freeBytes(accounts.totalBytes()));
     }
 
-    private long usedBytes() {
-        return totalBytes.get() + (long) ENTRY_BYTES * bytesByAccount.size();
-    }
-
-    private void book(long account, long bytes) {
-        long held = bytesByAccount.getOrDefault(account, 0L) + bytes;
-        if (held == 0) {
-            bytesByAccount.remove(account);
-        } else {
-            bytesByAccount.put(account, held);
-        }
-        totalBytes.set(totalBytes.get() + bytes);
-    }
-
-    /** The first 64 bits of the public key. */
-    private static long accountOf(ClientId key) {
-        return key.key().asReadOnlyByteBuffer().getLong();
+    private long budgetBytes() {
+        return ownBudgetBytes.orElse(group.bytesMax() / STORAGE_PARTS);
     }
 
     /** One array of the exact size. A concatenation would keep both parts and a node. */

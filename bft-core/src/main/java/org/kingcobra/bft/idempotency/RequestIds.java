@@ -25,7 +25,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
  * Hold hold = RequestIds.call(client, "order-17", new Reserve("tea", 3, ofMinutes(1)));
  * }</pre>
  *
- * <p>The group must mount {@link IdempotencyService}. An id holds for that mount's retention, by default ten minutes. After
+ * <p>The group must mount {@link IdempotencyService}. An id holds for that mount's retention, by default 24 hours. After
  * that it may count as new.
  */
 public final class RequestIds {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
@@ -23,6 +24,7 @@ import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.ReplicaMetrics.Phase;
+import org.kingcobra.bft.model.Usage;
 
 /**
  * Binds a replica to Micrometer: {@code new ReplicaMeters(server.metrics()).bindTo(registry)}. The application supplies
@@ -71,6 +73,14 @@ public final class ReplicaMeters implements MeterBinder {
                         .register(registry));
         metrics.listen(new ReplicaMetrics.MetricsListener() {
             private final Set<Integer> peers = ConcurrentHashMap.newKeySet();
+            private final Set<String> stores = ConcurrentHashMap.newKeySet();
+
+            @Override
+            public void storeKnown(String store) {
+                if (stores.add(store)) {
+                    bindStore(registry, store);
+                }
+            }
 
             @Override
             public void phaseEnded(Phase phase, long micros) {
@@ -84,6 +94,18 @@ public final class ReplicaMeters implements MeterBinder {
                 }
             }
         });
+    }
+
+    private void bindStore(MeterRegistry registry, String store) {
+        Supplier<Usage> usage = () -> metrics.storage().getOrDefault(store, new Usage(0, 0));
+        Gauge.builder("kingcobra.stored.bytes", () -> usage.get().bytes())
+                .description("Bytes in a store")
+                .tags(tags.and("store", store))
+                .register(registry);
+        Gauge.builder("kingcobra.capacity.bytes", () -> usage.get().capacityBytes())
+                .description("Bytes that a store can hold")
+                .tags(tags.and("store", store))
+                .register(registry);
     }
 
     private void bindPeer(MeterRegistry registry, int peer) {

@@ -1,16 +1,41 @@
 package org.kingcobra.bft.schema;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a Java type maps to Protocol Buffers. Tools walk it to print schemas, convert JSON or draw values.
  * {@link RecordCodec#shape()} returns it. A shape may contain itself, through a {@link Struct} or a {@link Union}.
  */
 public sealed interface Shape {
+    /** The value of a field that is left out; null for a shape that is always written. */
+    static @Nullable Object zeroOf(Shape shape) {
+        if (shape instanceof Scalar scalar) {
+            return switch (scalar) {
+                case BOOL -> (Object) false;
+                case INT32 -> (Object) 0;
+                case INT64 -> (Object) 0L;
+                case FLOAT -> (Object) 0f;
+                case DOUBLE -> (Object) 0d;
+                case STRING -> "";
+                case BYTES -> ByteString.EMPTY;
+            };
+        } else if (shape instanceof Enumeration enumeration) {
+            return enumeration.constants().get(0);
+        } else if (shape instanceof Converted converted && converted.scalar() == Scalar.INT32) {
+            return converted.fromScalar().apply(0);
+        } else if (shape instanceof ListOf) {
+            return List.of();
+        }
+        return shape instanceof OptionalOf ? Optional.empty() : null;
+    }
+
     /** A scalar of Protocol Buffers. A field with the zero value is left out. */
     enum Scalar implements Shape {
         BOOL,

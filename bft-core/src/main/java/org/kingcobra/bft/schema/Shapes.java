@@ -245,7 +245,7 @@ final class Shapes {
                     "%s follows a field of a later version: put new fields last, and mark each with @Since",
                     where);
             checkArgument(
-                    since == 1 || Values.zeroOf(shape) != null,
+                    since == 1 || Shape.zeroOf(shape) != null,
                     "%s is new in version %s, so older records lack it: make it an Optional",
                     where,
                     since);
@@ -271,7 +271,7 @@ final class Shapes {
             return;
         }
         Object[] zeros = struct.fields().stream()
-                .map(field -> Values.zeroOf(field.shape()))
+                .map(field -> Shape.zeroOf(field.shape()))
                 .toArray();
         Object record;
         try {

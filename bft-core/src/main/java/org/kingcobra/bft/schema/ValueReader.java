@@ -125,7 +125,7 @@ final class ValueReader {
             }
         }
         for (int i = 0; i < values.length; i++) {
-            Object value = values[i] == null ? Values.zeroOf(fields.get(i).shape()) : values[i];
+            Object value = values[i] == null ? Shape.zeroOf(fields.get(i).shape()) : values[i];
             if (value == null) {
                 atField = fields.get(i);
                 throw new IOException("expected the field " + fields.get(i).name() + " of " + struct.name());
@@ -181,7 +181,7 @@ final class ValueReader {
         List<Field> fields = struct.fields();
         for (int i = given.length - 1; i >= 0 && fields.get(i).since() > 1; i--) {
             Field field = fields.get(i);
-            if (given[i].equals(Values.zeroOf(field.shape()))
+            if (given[i].equals(Shape.zeroOf(field.shape()))
                     && !given[i].equals(field.accessor().apply(record))) {
                 throw new IOException("expected the constructor of " + struct.name() + " to leave the new field "
                         + field.name() + " empty: supply a default where the field is used");

@@ -65,7 +65,7 @@ final class ValueWriter {
             ((Optional<?>) value).ifPresent(present -> tagged(field.number(), optional.element(), present));
         } else if (field.shape() instanceof ListOf list) {
             list(field, list.element(), (List<?>) value);
-        } else if (!value.equals(Values.zeroOf(field.shape()))) {
+        } else if (!value.equals(Shape.zeroOf(field.shape()))) {
             tagged(field.number(), field.shape(), value);
         }
     }

@@ -3,18 +3,17 @@ package org.kingcobra.bft.service;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
+import java.util.Iterator;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.typed.SortKey;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.service.ServiceMap.Stored;
-import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 
 /**
@@ -31,9 +30,9 @@ final class Backfill<K, V> {
      * @param failures how often the entry there has failed
      * @param dueMicros the agreed time of the next attempt
      */
-    private record Progress(int reached, int target, Optional<ByteString> next, int failures, long dueMicros) {
+    private record Progress(int reached, int target, ByteString next, int failures, long dueMicros) {
         static Progress atStart(int reached, int target) {
-            return new Progress(reached, target, Optional.empty(), 0, 0);
+            return new Progress(reached, target, ByteString.EMPTY, 0, 0);
         }
     }
 
@@ -87,16 +86,16 @@ final class Backfill<K, V> {
         }
         Progress start = current();
         int failures = start.failures();
-        Map.Entry<SortKey<K>, Stored<V>> entry = start.next().isPresent()
-                ? map.view().ceilingEntry(decode(start.next().get()))
-                : map.view().firstEntry();
-        for (; entry != null; entry = map.view().higherEntry(entry.getKey())) {
+        Iterator<Map.Entry<SortKey, ByteString>> rest = map.storedFrom(SortKey.of(start.next()));
+        while (rest.hasNext()) {
+            Map.Entry<SortKey, ByteString> entry = rest.next();
             if (!hasBudget.getAsBoolean()) {
                 pauseAt(entry.getKey(), 0, 0);
                 return;
             }
             map.work().count(MapRange.ENTRY_STEPS);
-            if (entry.getValue().version() < start.target() && !rewrite(entry, reading, context)) {
+            StoredValue<V> stored = map.parse(entry.getValue());
+            if (stored.version() < start.target() && !rewrite(entry.getKey(), stored, reading, context)) {
                 pauseAt(entry.getKey(), failures + 1, reading.agreedTimeMicros() + ServiceTimers.retryMicros(failures));
                 return;
             }
@@ -105,11 +104,13 @@ final class Backfill<K, V> {
         finish();
     }
 
-    private boolean rewrite(Map.Entry<SortKey<K>, Stored<V>> entry, Ordered reading, Context context) {
-        Reply reply = context.attempt(reading, () -> "the backfill of " + map.name() + " at " + entry.getKey(), own -> {
+    private boolean rewrite(SortKey key, StoredValue<V> stored, Ordered reading, Context context) {
+        Supplier<String> during =
+                () -> "the backfill of " + map.name() + " at " + map.keyCodec().decode(key);
+        Reply reply = context.attempt(reading, during, own -> {
             map.work().count(-OVERDRAFT_STEPS);
             try {
-                map.rewrite(entry.getKey(), entry.getValue());
+                map.rewrite(key, stored);
                 return Reply.DONE;
             } catch (RefusedException e) { // No client would see the refusal, so it goes to the log.
                 throw new IllegalStateException(
@@ -121,17 +122,8 @@ final class Backfill<K, V> {
         return reply.effective();
     }
 
-    private void pauseAt(SortKey<K> key, int failures, long dueMicros) {
+    private void pauseAt(SortKey key, int failures, long dueMicros) {
         Progress current = current();
-        Optional<ByteString> next = Optional.of(map.keyCodec().encode(key));
-        progress.set(new Progress(current.reached(), current.target(), next, failures, dueMicros));
-    }
-
-    private SortKey<K> decode(ByteString key) {
-        try {
-            return map.keyCodec().decode(key);
-        } catch (MalformedStateException e) {
-            throw new IllegalStateException("a stored key of " + map.name() + " does not fit its type any more", e);
-        }
+        progress.set(new Progress(current.reached(), current.target(), key.toByteString(), failures, dueMicros));
     }
 }

@@ -21,6 +21,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.service.Declaration.Kind;
@@ -47,7 +48,7 @@ import org.kingcobra.bft.state.StateSpace;
  */
 public final class Definition {
     /** The capacity of a service that names none. */
-    public static final long DEFAULT_CAPACITY_BYTES = 512L << 20;
+    public static final long DEFAULT_CAPACITY_BYTES = 8L << 30;
 
     private final TypedService service;
     private final int since;
@@ -107,8 +108,7 @@ public final class Definition {
             Leases.Terms terms,
             BiConsumer<LeasedMap.Removed<K, V>, Invocation> onRemoval) {
         ServiceMap<K, V> entries = map(name, keys, values);
-        LeasedMap<K, V> leased =
-                new LeasedMap<>(entries, new Leases<>(space(), name, entries.keyCodec(), terms), onRemoval);
+        LeasedMap<K, V> leased = new LeasedMap<>(entries, new Leases<>(space(), name, SortKey.CODEC, terms), onRemoval);
         service.add(leased);
         setting("terms of " + name, terms);
         return leased;
@@ -222,10 +222,14 @@ public final class Definition {
     }
 
     /**
-     * Sets how many bytes the service's maps and timers may take, instead of {@link #DEFAULT_CAPACITY_BYTES}. An entry
-     * counts as its encoding and about 200 bytes, and is charged to the client that created or last enlarged it. A
+     * Sets how many bytes the service's maps, indexes and timers may store, instead of {@link #DEFAULT_CAPACITY_BYTES}. An entry
+     * counts as its encoding and about 50 bytes, and is charged to the client that created or last enlarged it. A
      * client may hold as much as remains free, so one client alone can take half. Beyond that, its commands are refused
-     * as {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}. Every replica needs about this much heap for a full service.
+     * as {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}.
+     *
+     * <p>The bytes lie on disk, or in the heap if the group has no folder. The group's rules also limit all services together:
+     * see {@link org.kingcobra.bft.GroupConfig.Rules#storedMebibytesMax}. {@link Long#MAX_VALUE} lifts both limits, for a service
+     * that bounds its own state.
      *
      * @throws IllegalArgumentException if the capacity is below 1 byte
      */

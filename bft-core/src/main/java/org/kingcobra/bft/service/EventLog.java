@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.internal.store.NumberedMap;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.typed.ReadEvents.Event;
 import org.kingcobra.bft.internal.typed.ReadEvents.Outcome;
@@ -21,8 +22,9 @@ import org.kingcobra.bft.internal.typed.ReadEvents.Position;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.StorageBudget;
+import org.kingcobra.bft.state.WorkMeter;
 
 /**
  * The newest events of one typed service, as replicated state. They have consecutive numbers from 1. Each has a hash of the
@@ -42,13 +44,18 @@ final class EventLog {
     private static final int PAGE_STEPS = 1 << 16;
 
     private static final int EXAMINE_STEPS = 32;
+    private static final int COPIED_BYTES_PER_STEP = 64;
     private static final int HASH_STEPS = 32;
+
+    /** The events of one service take at most this part of the group's storage, whatever their retention. */
+    private static final int STORAGE_PARTS = 4;
 
     private record Retention(long events, long bytes) {}
 
-    /** @param offsetBytes the charged bytes of all earlier events, including the dropped ones */
-    private record Stored(
-            long previousHash, long hash, long offsetBytes, long timeMicros, String topic, ByteString body) {
+    /** The ends of the log, so that an append reads no older event but those that it drops. */
+    private record Span(Position beforeOldest, Position newest, long chargedBytes) {}
+
+    private record Stored(long hash, long timeMicros, String topic, ByteString body) {
         int encodedBytes() {
             return HEADER_BYTES + Utf8.encodedLength(topic) + body.size();
         }
@@ -61,12 +68,17 @@ final class EventLog {
     private final ServiceState state;
     private final TreeMap<Integer, Retention> retentionByVersion = new TreeMap<>();
 
-    /** By number. The newest event is never dropped, because the next one continues from it. */
-    private final ReplicatedMap<Long, Stored> events;
+    private final NumberedMap<Stored> events;
+    private final ReplicatedCell<Span> span;
+    private final StorageBudget group;
 
     EventLog(ServiceState state) {
         this.state = state;
-        this.events = state.space().map("$events", Codec.LONG, RecordCodec.of(Stored.class));
+        this.events = new NumberedMap<>(state.space(), "$events", RecordCodec.of(Stored.class));
+        this.span = state.space()
+                .cell("$event-span", RecordCodec.of(Span.class), new Span(Position.START, Position.START, 0));
+        this.group = state.space().journal().storage();
+        group.register(state.space(), "/events", () -> span.get().chargedBytes, group::bytesMax);
     }
 
     void setRetention(int since, long count, long bytes) {
@@ -89,11 +101,12 @@ final class EventLog {
                 bytes,
                 EVENT_BYTES_MAX);
         state.space().work().spend(HASH_STEPS + bytes / ServiceState.BYTES_PER_STEP);
-        Position last = newest();
-        Stored added = new Stored(
-                last.hash(), hash(last, cause, topic, body), endBytes(), cause.agreedTimeMicros(), topic, body);
-        events.put(last.number() + 1, added);
-        dropOldest(retention.getValue(), 2L * added.chargedBytes());
+        Span before = span.get();
+        Stored added = new Stored(hash(before.newest, cause, topic, body), cause.agreedTimeMicros(), topic, body);
+        Position newest = new Position(before.newest.number() + 1, added.hash);
+        events.put(newest.number(), added);
+        Span grown = new Span(before.beforeOldest, newest, before.chargedBytes + added.chargedBytes());
+        span.set(dropOldest(grown, retention.getValue(), 2L * added.chargedBytes()));
     }
 
     /**
@@ -115,36 +128,19 @@ final class EventLog {
     }
 
     /** The budget matters only after a version has lowered the retention. No single command then pays for the whole excess. */
-    private void dropOldest(Retention retention, long budgetBytes) {
-        long endBytes = endBytes();
-        long droppedBytes = 0;
-        while (events.size() > 1 && droppedBytes < budgetBytes) {
-            Map.Entry<Long, Stored> oldest = events.view().firstEntry();
-            if (events.size() <= retention.events()
-                    && endBytes - oldest.getValue().offsetBytes() <= retention.bytes()) {
-                return;
-            }
-            events.remove(oldest.getKey());
-            droppedBytes += oldest.getValue().chargedBytes();
+    private Span dropOldest(Span grown, Retention retention, long budgetBytes) {
+        long bytesMax = Math.min(retention.bytes(), group.bytesMax() / STORAGE_PARTS);
+        Span left = grown;
+        while (events.size() > 1
+                && grown.chargedBytes - left.chargedBytes < budgetBytes
+                && (events.size() > retention.events() || left.chargedBytes > bytesMax)) {
+            Map.Entry<Long, Stored> oldest = events.removeFirst();
+            left = new Span(
+                    positionOf(oldest),
+                    left.newest,
+                    left.chargedBytes - oldest.getValue().chargedBytes());
         }
-    }
-
-    private long endBytes() {
-        Map.Entry<Long, Stored> last = events.view().lastEntry();
-        return last == null
-                ? 0
-                : last.getValue().offsetBytes() + last.getValue().chargedBytes();
-    }
-
-    private Position newest() {
-        return events.isEmpty() ? Position.START : positionOf(events.view().lastEntry());
-    }
-
-    private Position beforeOldest() {
-        Map.Entry<Long, Stored> first = events.view().firstEntry();
-        return first == null
-                ? Position.START
-                : new Position(first.getKey() - 1, first.getValue().previousHash());
+        return left;
     }
 
     private static Position positionOf(Map.Entry<Long, Stored> entry) {
@@ -152,16 +148,17 @@ final class EventLog {
     }
 
     Page read(ReadEvents query) {
-        Position oldest = beforeOldest();
+        Position oldest = span.get().beforeOldest;
         Position after = switch (query.start()) {
             case POSITION -> query.after();
             case OLDEST -> oldest;
-            case NEWEST -> newest();
+            case NEWEST -> span.get().newest;
         };
         if (after.number() < oldest.number()) {
             return new Page(Outcome.BEYOND_RETENTION, List.of(), oldest);
         }
         boolean isOfThisHistory = after.equals(oldest)
+                || after.equals(span.get().newest)
                 || events.get(after.number()).map(Stored::hash).equals(Optional.of(after.hash()));
         return isOfThisHistory
                 ? page(after, new TreeSet<>(query.topics()))
@@ -172,18 +169,19 @@ final class EventLog {
         List<Event> found = new ArrayList<>();
         Position examined = after;
         long bytes = 0;
-        long steps = 0;
-        for (Map.Entry<Long, Stored> entry :
-                events.view().tailMap(after.number(), false).entrySet()) {
+        WorkMeter work = state.space().work();
+        long stepsBefore = work.stepsLeft();
+        for (Map.Entry<Long, Stored> entry : events.after(after.number())) {
             Stored event = entry.getValue();
             boolean isWanted = topics.contains(event.topic());
             bytes += isWanted ? event.encodedBytes() : 0;
-            if (steps >= PAGE_STEPS || (bytes > PAGE_BYTES && !found.isEmpty())) {
+            boolean isTired = stepsBefore - work.stepsLeft() >= PAGE_STEPS && !examined.equals(after);
+            if (isTired || (bytes > PAGE_BYTES && !found.isEmpty())) {
                 return new Page(Outcome.MORE, found, examined);
             }
-            int cost = EXAMINE_STEPS + event.topic().length() / ServiceState.BYTES_PER_STEP;
-            state.space().work().spend(cost);
-            steps += cost;
+            work.spend((long) EXAMINE_STEPS
+                    + event.topic().length() / ServiceState.BYTES_PER_STEP
+                    + event.body().size() / COPIED_BYTES_PER_STEP);
             examined = positionOf(entry);
             if (isWanted) {
                 found.add(new Event(examined, event.timeMicros(), event.topic(), event.body()));

@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.kingcobra.bft.internal.typed.SortKey;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.Leases.Admission;
@@ -23,10 +23,10 @@ public final class LeasedMap<K, V> {
 
     private final ServiceMap<K, V> entries;
 
-    private final Leases<SortKey<K>> leases;
+    private final Leases<SortKey> leases;
     private final BiConsumer<Removed<K, V>, Invocation> onRemoval;
 
-    LeasedMap(ServiceMap<K, V> entries, Leases<SortKey<K>> leases, BiConsumer<Removed<K, V>, Invocation> onRemoval) {
+    LeasedMap(ServiceMap<K, V> entries, Leases<SortKey> leases, BiConsumer<Removed<K, V>, Invocation> onRemoval) {
         this.entries = entries;
         this.leases = leases;
         this.onRemoval = onRemoval;
@@ -44,13 +44,16 @@ public final class LeasedMap<K, V> {
         if (!entries.admitsWrite()) {
             return;
         }
-        Leases.Outcome<SortKey<K>> outcome =
+        Leases.Outcome<SortKey> outcome =
                 leases.open(entries.sortKey(key), call.client(), call.nowMicros(), call.context()::stake);
         call.require(outcome.admission() != Admission.QUOTA_EXHAUSTED, ownerHasTooMany);
         call.require(outcome.admission() != Admission.FULL, full);
         outcome.displaced()
-                .ifPresent(displaced ->
-                        removed(displaced.key(), outcome.formerOwner().orElseThrow(), false, call));
+                .ifPresent(displaced -> removed(
+                        entries.keyCodec().decode(displaced),
+                        outcome.formerOwner().orElseThrow(),
+                        false,
+                        call));
         entries.put(key, value);
     }
 
@@ -101,7 +104,7 @@ public final class LeasedMap<K, V> {
 
     /** The entry that has been unused for longest, if it has lapsed. */
     Optional<K> nextLapsed(long nowMicros) {
-        return leases.lapsed(nowMicros, 1).stream().findFirst().map(SortKey::key);
+        return leases.lapsed(nowMicros, 1).stream().findFirst().map(entries.keyCodec()::decode);
     }
 
     long nextLapseMicros() {

@@ -1,41 +1,36 @@
 package org.kingcobra.bft.service;
 
-import static java.util.Objects.requireNonNull;
-
-import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.typed.SortKey;
+import org.kingcobra.bft.internal.store.KeyBounds;
+import org.kingcobra.bft.internal.store.RunMap;
+import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.state.WorkMeter;
 
 /**
  * The entries of a {@link ServiceMap} or a {@link ServiceIndex} between two keys. It is a live view, and the map may change
- * while it is read. Each entry that is read counts as work, so a command or query can read about 60,000, or half as many through
+ * while it is read. Each entry that is read counts as work, so a command or query can read about 50,000 small entries, or 8,000 through
  * an index. Streams are lazy: {@code limit} bounds the work.
  */
 public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, MapRange.Part {
     static final int ENTRY_STEPS = 32;
 
-    /** Inclusive; null for no bound. */
-    private final @Nullable SortKey<?> lower;
-    /** Exclusive; null for no bound. */
-    private final @Nullable SortKey<?> upper;
-
+    private final KeyBounds bounds;
     private final boolean isReversed;
 
-    MapRange(@Nullable SortKey<?> lower, @Nullable SortKey<?> upper, boolean isReversed) {
-        this.lower = lower;
-        this.upper = upper;
+    MapRange(KeyBounds bounds, boolean isReversed) {
+        this.bounds = bounds;
         this.isReversed = isReversed;
     }
 
-    abstract Source<?, ?, K, V> source();
+    abstract Source<K, V> source();
 
     /**
      * The entries whose key is a record that begins with these values. For the key {@code Line(String order, int number)},
@@ -44,61 +39,79 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
      * @throws IllegalArgumentException if the key has no such fields
      */
     public MapRange<K, V> withPrefix(Object... firstFields) {
-        SortKey<?> prefix = source().prefixOf(Arrays.asList(firstFields));
-        return within(prefix, prefix.afterPrefix().orElse(null));
+        return within(source().prefixOf(Arrays.asList(firstFields)));
     }
 
     /** The entries with this key or a greater one. */
     public MapRange<K, V> from(K key) {
-        return within(source().boundOf(key), null);
+        return within(KeyBounds.from(source().boundOf(key)));
     }
 
     /** The entries with a greater key. */
     public MapRange<K, V> after(K key) {
-        return within(source().boundOf(key).next(), null);
+        return within(KeyBounds.from(source().boundOf(key).next()));
     }
 
     /** The entries with a smaller key. */
     public MapRange<K, V> before(K key) {
-        return within(null, source().boundOf(key));
+        return within(KeyBounds.before(source().boundOf(key)));
     }
 
     /** The entries with this key or a smaller one. */
     public MapRange<K, V> upTo(K key) {
-        return within(null, source().boundOf(key).next());
+        return within(KeyBounds.before(source().boundOf(key).next()));
     }
 
     /** The same entries in the opposite order. */
     public MapRange<K, V> reversed() {
-        return new Part<>(source(), lower, upper, !isReversed);
+        return new Part<>(source(), bounds, !isReversed);
     }
 
-    private MapRange<K, V> within(@Nullable SortKey<?> from, @Nullable SortKey<?> before) {
-        return new Part<>(
-                source(),
-                from == null || (lower != null && from.isBefore(lower)) ? lower : from,
-                before == null || (upper != null && upper.isBefore(before)) ? upper : before,
-                isReversed);
+    private MapRange<K, V> within(KeyBounds further) {
+        return new Part<>(source(), bounds.within(further), isReversed);
+    }
+
+    /** A search that finds nothing has read blocks too, so the next one ends a command that has no work left. */
+    private Iterator<Map.Entry<SortKey, ByteString>> stored() {
+        Source<K, V> source = source();
+        RunMap sorted = source.sorted();
+        if (sorted.size() > 0) {
+            source.work().spend(0);
+        }
+        return Iterators.transform(sorted.entries(bounds, isReversed), entry -> {
+            source.work().spend(stepsToRead(entry.getKey()));
+            source.verify(entry);
+            return entry;
+        });
+    }
+
+    static int stepsToRead(SortKey key) {
+        return ENTRY_STEPS + key.size() / StoredValue.BYTES_PER_STEP;
+    }
+
+    private Iterator<Map.Entry<K, V>> iterator() {
+        Source<K, V> source = source();
+        return Iterators.transform(stored(), entry -> Map.entry(source.readKey(entry), source.readValue(entry)));
     }
 
     /** The entries in the order of this range, as a lazy stream. */
     public Stream<Map.Entry<K, V>> entries() {
-        return Streams.stream(new Cursor<>(source()));
+        return Streams.stream(iterator());
     }
 
     /** The keys in the order of this range, as a lazy stream. */
     public Stream<K> keys() {
-        return entries().map(Map.Entry::getKey);
+        return Streams.stream(Iterators.transform(stored(), source()::readKey));
     }
 
     /** The values in the order of this range, as a lazy stream. */
     public Stream<V> values() {
-        return entries().map(Map.Entry::getValue);
+        return Streams.stream(Iterators.transform(stored(), source()::readValue));
     }
 
     /** The first entry; empty if the range has none. */
     public Optional<Map.Entry<K, V>> first() {
-        return entries().findFirst();
+        return Optional.ofNullable(Iterators.getNext(iterator(), null));
     }
 
     /** The last entry; empty if the range has none. */
@@ -107,78 +120,51 @@ public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, Ma
     }
 
     public boolean isEmpty() {
-        return first().isEmpty();
+        return Iterators.getNext(stored(), null) == null;
     }
 
-    /** The number of entries. It reads them all. */
+    /** The number of entries. It reads all their keys. */
     public int size() {
-        return Iterators.size(new Cursor<>(source()));
+        return Iterators.size(stored());
     }
 
     /** Removes these entries. One command can remove about 8,000. */
     public void clear() {
-        new Cursor<>(source()).removeAll();
+        stored().forEachRemaining(source()::remove);
     }
 
-    /** Looks up each entry from the last key, so changes of the map cannot disturb it. */
-    private final class Cursor<S, T> extends AbstractIterator<Map.Entry<K, V>> {
-        private final Source<S, T, K, V> source;
-        private @Nullable SortKey<S> last;
+    /** The stored entries of a map or an index, which a range presents as K and V. */
+    interface Source<K, V> {
+        RunMap sorted();
 
-        Cursor(Source<S, T, K, V> source) {
-            this.source = source;
-        }
+        WorkMeter work();
 
-        @Override
-        protected Map.@Nullable Entry<K, V> computeNext() {
-            Map.Entry<SortKey<S>, T> next = lookUp(source.sorted());
-            if (next == null
-                    || (lower != null && next.getKey().isBefore(lower))
-                    || (upper != null && !next.getKey().isBefore(upper))) {
-                return endOfData();
-            }
-            last = next.getKey();
-            return source.read(last.key(), next.getValue());
-        }
+        SortKey boundOf(K key);
 
-        private Map.@Nullable Entry<SortKey<S>, T> lookUp(NavigableMap<SortKey<S>, T> all) {
-            if (last != null) {
-                return isReversed ? all.lowerEntry(last) : all.higherEntry(last);
-            } else if (isReversed) {
-                return upper == null ? all.lastEntry() : all.lowerEntry(upper.asBound());
-            }
-            return lower == null ? all.firstEntry() : all.ceilingEntry(lower.asBound());
-        }
+        KeyBounds prefixOf(List<?> firstFields);
 
-        void removeAll() {
-            forEachRemaining(entry -> source.remove(requireNonNull(last).key()));
-        }
-    }
+        /** Throws if an entry must not be presented. */
+        default void verify(Map.Entry<SortKey, ByteString> stored) {}
 
-    /** The stored keys S and values T of a map or an index, which a range presents as K and V. */
-    interface Source<S, T, K, V> {
-        NavigableMap<SortKey<S>, T> sorted();
+        /** Presents a key. */
+        K readKey(Map.Entry<SortKey, ByteString> stored);
 
-        SortKey<?> boundOf(K key);
+        /** Presents a value, and counts the work of decoding it. */
+        V readValue(Map.Entry<SortKey, ByteString> stored);
 
-        SortKey<?> prefixOf(List<?> firstFields);
-
-        /** Presents an entry, and counts the work. */
-        Map.Entry<K, V> read(S key, T value);
-
-        void remove(S key);
+        void remove(Map.Entry<SortKey, ByteString> stored);
     }
 
     static final class Part<K, V> extends MapRange<K, V> {
-        private final Source<?, ?, K, V> source;
+        private final Source<K, V> source;
 
-        Part(Source<?, ?, K, V> source, @Nullable SortKey<?> lower, @Nullable SortKey<?> upper, boolean isReversed) {
-            super(lower, upper, isReversed);
+        Part(Source<K, V> source, KeyBounds bounds, boolean isReversed) {
+            super(bounds, isReversed);
             this.source = source;
         }
 
         @Override
-        Source<?, ?, K, V> source() {
+        Source<K, V> source() {
             return source;
         }
     }

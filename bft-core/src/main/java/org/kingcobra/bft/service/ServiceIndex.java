@@ -6,21 +6,18 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.store.KeyBounds;
+import org.kingcobra.bft.internal.store.RunMap;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
-import org.kingcobra.bft.internal.typed.SortKey;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.service.ServiceMap.Stored;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.WorkMeter;
 
 /**
  * A secondary index of a {@link ServiceMap}, which every write of the map keeps up to date. {@link ServiceMap#index} makes it.
@@ -33,19 +30,12 @@ import org.kingcobra.bft.state.ReplicatedMap;
  * @param <V> the map's value
  */
 public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
-    /** The place of one entry in the index. */
-    private record Posting<I, K>(I indexKey, K key) {}
-
-    private record EncodedPosting(ByteString indexKey, ByteString key) {}
-
     /**
      * A checked change of the index, which can no longer be refused.
      *
      * @param bytesBefore the storage charge of the entry's old posting; 0 if it has none
      */
     record Change(int bytesBefore, int bytesAfter, Runnable write) {}
-
-    private static final RecordCodec<EncodedPosting> ENCODED = RecordCodec.of(EncodedPosting.class);
 
     private final ServiceMap<K, V> map;
     private final ServiceState state;
@@ -54,7 +44,9 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     private final RecordCodec<I> indexKeys;
     private final KeyCodec<I> keyCodec;
     private final Function<? super V, ? extends I> function;
-    private final ReplicatedMap<SortKey<Posting<I, K>>, Done> postings;
+
+    /** The key of a posting is the index key followed by the key of the entry. Its value is empty. */
+    private final RunMap postings;
 
     /** The versions in which a backfill adds or moves postings. */
     private final TreeSet<Integer> builds = new TreeSet<>();
@@ -63,7 +55,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
     ServiceIndex(
             ServiceMap<K, V> map, String name, int since, Class<I> type, Function<? super V, ? extends I> function) {
-        super(null, null, /* isReversed= */ false);
+        super(KeyBounds.ALL, /* isReversed= */ false);
         this.map = map;
         this.state = map.state();
         this.name = map.name() + "." + name;
@@ -73,7 +65,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         this.function = function;
         state.declare(new Declaration(Declaration.Kind.INDEX, this.name, since, indexKeys, Optional.empty()));
         checkUnfilled();
-        this.postings = state.space().map("$index." + this.name, new PostingCodec(), RecordCodec.of(Done.class));
+        this.postings = RunMap.in(state.space(), "$index." + this.name);
         if (since > map.since()) {
             buildIn(since);
         }
@@ -104,8 +96,8 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
     /** The entries with this index key, as a range of the map's own keys. So {@code withKey(i).after(k)} is the next page. */
     public MapRange<K, V> withKey(I indexKey) {
-        SortKey<I> shared = sortKey(indexKey);
-        return new Part<>(new UnderOneKey(shared), shared, shared.next(), /* isReversed= */ false);
+        SortKey shared = sortKey(indexKey);
+        return new Part<>(new UnderOneKey(shared), KeyBounds.ALL.under(shared), /* isReversed= */ false);
     }
 
     /**
@@ -121,12 +113,12 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         return build != null && !map.backfill().hasReached(build);
     }
 
-    private NavigableMap<SortKey<Posting<I, K>>, Done> readyPostings() {
+    private RunMap readyPostings() {
         if (isBuilding()) {
             throw new RefusedException(
                     CoreStatus.INDEX_NOT_READY, "the group is still building the index " + name + ": ask again later");
         }
-        return postings.view();
+        return postings;
     }
 
     String name() {
@@ -138,41 +130,43 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         map.backfill().runIn(version);
     }
 
-    /** Checks a write of the map. Null stands for no entry. */
-    Change prepare(SortKey<K> key, @Nullable Stored<V> old, @Nullable Stored<V> next) {
-        Optional<SortKey<I>> before = indexKeyOf(old);
-        Optional<SortKey<I>> after = indexKeyOf(next);
-        Optional<SortKey<Posting<I, K>>> removed = before.map(indexKey -> posting(indexKey, key));
+    /** Checks a write of the map. Null stands for no entry. A backfill takes keys of any length, so that no entry blocks it. */
+    Change prepare(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next, boolean isBackfill) {
+        Optional<SortKey> before = indexKeyOf(old);
+        Optional<SortKey> after = indexKeyOf(next);
+        Optional<SortKey> removed = before.map(indexKey -> indexKey.followedBy(key));
         checkState(
-                removed.map(postings::contains).orElse(true),
+                removed.map(posting -> postings.get(posting) != null).orElse(true),
                 "the function of the index %s gives another key for a stored value than before: let it use the value alone",
                 name);
         after.ifPresent(indexKey -> requireUnique(indexKey, old));
-        return new Change(chargedBytes(before, old), chargedBytes(after, next), () -> {
-            if (!after.equals(before)) {
-                removed.ifPresent(postings::remove);
-                after.ifPresent(indexKey -> postings.put(posting(indexKey, key), Done.DONE));
+        boolean moves = !after.equals(before);
+        after.filter(indexKey -> moves && !isBackfill).ifPresent(indexKey -> ServiceMap.requireShort(indexKey, name));
+        return new Change(chargedBytes(before, key), chargedBytes(after, key), () -> {
+            if (moves) {
+                removed.ifPresent(posting -> postings.write(posting, ByteString.EMPTY, null));
+                after.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), null, ByteString.EMPTY));
             }
         });
     }
 
     /** An entry may always keep the index key that readers see. So the backfill is never refused. */
-    private void requireUnique(SortKey<I> wanted, @Nullable Stored<V> old) {
+    private void requireUnique(SortKey wanted, @Nullable StoredValue<V> old) {
         if (duplicateReason == null) {
             return;
         }
         boolean isKept = old != null
                 && wanted.equals(indexKeyOf(isBuilding() ? map.valueOf(old) : old.value(), state.versionFor(since)));
         if (!isKept
-                && !readyPostings()
-                        .subMap(wanted.asBound(), wanted.next().asBound())
-                        .isEmpty()) {
+                && readyPostings()
+                        .entries(KeyBounds.ALL.under(wanted), /* isReversed= */ false)
+                        .hasNext()) {
             throw new RefusedException(duplicateReason);
         }
     }
 
     /** The index stays in use during a migration that does not name it, so that migration must leave its keys alone. */
-    void checkUnmoved(Stored<V> stored, V migrated) {
+    void checkUnmoved(StoredValue<V> stored, V migrated) {
         int version = stored.version();
         checkState(
                 version < since
@@ -183,116 +177,120 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     /** An entry has a posting if it was written under a version that has the index. */
-    private Optional<SortKey<I>> indexKeyOf(@Nullable Stored<V> stored) {
+    private Optional<SortKey> indexKeyOf(@Nullable StoredValue<V> stored) {
         return stored == null || stored.version() < since
                 ? Optional.empty()
                 : Optional.of(indexKeyOf(stored.value(), stored.version()));
     }
 
-    private SortKey<I> indexKeyOf(V value, int version) {
+    private SortKey indexKeyOf(V value, int version) {
         I indexKey = state.readOnly(() -> function.apply(value));
         state.encode(indexKeys, indexKey, version); // A stored key may be long, and a refused write pays for it too.
         return keyCodec.of(indexKey, version);
     }
 
-    private int chargedBytes(Optional<SortKey<I>> indexKey, @Nullable Stored<V> stored) {
-        if (stored == null || indexKey.isEmpty()) {
+    private int chargedBytes(Optional<SortKey> indexKey, SortKey key) {
+        if (indexKey.isEmpty()) {
             return 0;
         }
-        ByteString encoded = indexKeys.encode(indexKey.get().key(), stored.version());
-        map.work().spend(stored.keyBytes() / ServiceState.BYTES_PER_STEP);
-        return StorageQuota.chargedBytes(encoded.size() + stored.keyBytes());
+        map.work().spend(key.size() / ServiceState.BYTES_PER_STEP);
+        return StorageQuota.chargedBytes(indexKey.get().size() + key.size());
     }
 
-    private SortKey<I> sortKey(I indexKey) {
+    private SortKey sortKey(I indexKey) {
         return keyCodec.of(indexKey, Math.max(since, state.versionFor(since)));
     }
 
-    private SortKey<Posting<I, K>> posting(SortKey<I> indexKey, SortKey<K> key) {
-        return indexKey.followedBy(key, new Posting<>(indexKey.key(), key.key()));
-    }
-
     @Override
-    Source<?, ?, I, Map.Entry<K, V>> source() {
+    Source<I, Map.Entry<K, V>> source() {
         return new UnderAllKeys();
     }
 
     /** The postings, as a range reads them. */
-    private abstract class Postings<A, B> implements Source<Posting<I, K>, Done, A, B> {
+    private abstract class Postings<A, B> implements Source<A, B> {
         @Override
-        public NavigableMap<SortKey<Posting<I, K>>, Done> sorted() {
+        public RunMap sorted() {
             return readyPostings();
         }
 
         @Override
-        public void remove(Posting<I, K> posting) {
-            map.remove(posting.key());
+        public void remove(Map.Entry<SortKey, ByteString> posting) {
+            SortKey key = keyCodec.second(posting.getKey());
+            if (map.admitsWrite()) {
+                map.delete(key, requireNonNull(map.find(key)));
+            }
         }
 
-        /** It costs two reads: of the posting, and of the entry. */
-        Map.Entry<K, V> entryOf(Posting<I, K> posting) {
-            Stored<V> stored = requireNonNull(map.view().get(map.sortKey(posting.key())));
-            map.work().spend(2L * ENTRY_STEPS + stored.keyBytes() / ServiceState.BYTES_PER_STEP);
-            V value = map.valueOf(stored);
-            if (map.awaitsMigration(stored)) {
-                checkUnmoved(stored, value);
+        @Override
+        public WorkMeter work() {
+            return map.work();
+        }
+
+        @Override
+        public void verify(Map.Entry<SortKey, ByteString> posting) {
+            if (map.isBackfilling()) {
+                StoredValue<V> stored = requireNonNull(map.find(keyCodec.second(posting.getKey())));
+                if (map.awaitsMigration(stored)) {
+                    checkUnmoved(stored, map.valueOf(stored));
+                }
             }
-            return Map.entry(posting.key(), value);
+        }
+
+        /** The entry is a second read, beside that of the posting. */
+        V valueUnder(SortKey key) {
+            map.work().spend(stepsToRead(key));
+            return map.valueOf(requireNonNull(map.find(key)));
         }
     }
 
     private final class UnderAllKeys extends Postings<I, Map.Entry<K, V>> {
         @Override
-        public SortKey<?> boundOf(I indexKey) {
+        public SortKey boundOf(I indexKey) {
             return sortKey(indexKey);
         }
 
         @Override
-        public SortKey<?> prefixOf(List<?> firstFields) {
+        public KeyBounds prefixOf(List<?> firstFields) {
             return keyCodec.prefix(firstFields);
         }
 
         @Override
-        public Map.Entry<I, Map.Entry<K, V>> read(Posting<I, K> posting, Done unused) {
-            return Map.entry(posting.indexKey(), entryOf(posting));
+        public I readKey(Map.Entry<SortKey, ByteString> posting) {
+            return keyCodec.decode(posting.getKey());
+        }
+
+        @Override
+        public Map.Entry<K, V> readValue(Map.Entry<SortKey, ByteString> posting) {
+            SortKey key = keyCodec.second(posting.getKey());
+            return Map.entry(map.keyCodec().decode(key), valueUnder(key));
         }
     }
 
     private final class UnderOneKey extends Postings<K, V> {
-        private final SortKey<I> indexKey;
+        private final SortKey indexKey;
 
-        UnderOneKey(SortKey<I> indexKey) {
+        UnderOneKey(SortKey indexKey) {
             this.indexKey = indexKey;
         }
 
         @Override
-        public SortKey<?> boundOf(K key) {
-            return posting(indexKey, map.sortKey(key));
+        public SortKey boundOf(K key) {
+            return indexKey.followedBy(map.sortKey(key));
         }
 
         @Override
-        public SortKey<?> prefixOf(List<?> firstFields) {
-            return indexKey.followedBy(map.keyCodec().prefix(firstFields), null);
+        public KeyBounds prefixOf(List<?> firstFields) {
+            return map.keyCodec().prefix(firstFields).under(indexKey);
         }
 
         @Override
-        public Map.Entry<K, V> read(Posting<I, K> posting, Done unused) {
-            return entryOf(posting);
-        }
-    }
-
-    private final class PostingCodec implements Codec<SortKey<Posting<I, K>>> {
-        @Override
-        public ByteString encode(SortKey<Posting<I, K>> posting) {
-            return ENCODED.encode(new EncodedPosting(
-                    indexKeys.encode(posting.key().indexKey()),
-                    map.encodeKey(posting.key().key())));
+        public K readKey(Map.Entry<SortKey, ByteString> posting) {
+            return map.keyCodec().decode(posting.getKey().second(indexKey.size()));
         }
 
         @Override
-        public SortKey<Posting<I, K>> decode(ByteString bytes) throws MalformedStateException {
-            EncodedPosting encoded = ENCODED.decode(bytes);
-            return posting(keyCodec.decode(encoded.indexKey()), map.keyCodec().decode(encoded.key()));
+        public V readValue(Map.Entry<SortKey, ByteString> posting) {
+            return valueUnder(posting.getKey().second(indexKey.size()));
         }
     }
 }

@@ -3,66 +3,53 @@ package org.kingcobra.bft.service;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.collect.Streams;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.store.KeyBounds;
+import org.kingcobra.bft.internal.store.RunMap;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
-import org.kingcobra.bft.internal.typed.SortKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * A replicated, sorted map of a typed service. {@link Definition#map} makes it. It keeps immutable copies of its keys
- * and values. As a {@link MapRange}, it is the range of all its entries.
+ * A replicated, sorted map of a typed service. {@link Definition#map} makes it. It keeps its keys and values encoded,
+ * on disk if the replica has a folder. As a {@link MapRange}, it is the range of all its entries.
  *
  * <p>Records sort field by field, and scalars in their natural order. An empty optional or a shorter list comes first.
  * Enums sort by ordinal, and the cases of a sealed interface by name. A {@code UUID} sorts as its text does, and a
  * {@code ByteString} or a generated message by its unsigned bytes.
  */
 public final class ServiceMap<K, V> extends MapRange<K, V> {
-    /**
-     * A value with its storage charge.
-     *
-     * @param account see {@link StorageQuota#account()}
-     * @param keyBytes the size of the key's encoding
-     * @param valueBytes the size of the value's
-     * @param version the version of the service that has written it. Later migrations and indexes have not seen it
-     */
-    record Stored<V>(V value, long account, int keyBytes, int valueBytes, int version) {
-        Stored<V> chargedTo(long payer) {
-            return payer == account ? this : new Stored<>(value, payer, keyBytes, valueBytes, version);
-        }
-
-        int chargedBytes() {
-            return StorageQuota.chargedBytes(keyBytes + valueBytes);
-        }
-    }
+    /** The longest key of a map or an index. Numbers take their width, Latin letters one byte, and other characters three. */
+    public static final int KEY_BYTES_MAX = 2 << 10;
 
     private final ServiceState state;
     private final String name;
     private final int since;
     private final RecordCodec<K> keys;
     private final RecordCodec<V> values;
+    private final boolean hasElements;
+    private final DecodedValues<V> decoded = new DecodedValues<>();
     private final KeyCodec<K> keyCodec;
-    private final ReplicatedMap<SortKey<K>, Stored<V>> entries;
+    private final RunMap entries;
     private final List<ServiceIndex<?, K, V>> indexes = new ArrayList<>();
     private final TreeMap<Integer, UnaryOperator<V>> migrationByVersion = new TreeMap<>();
 
@@ -73,18 +60,20 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     private long writes;
 
     ServiceMap(ServiceState state, String name, int since, RecordCodec<K> keys, RecordCodec<V> values) {
-        super(null, null, /* isReversed= */ false);
+        super(KeyBounds.ALL, /* isReversed= */ false);
         this.state = state;
         this.name = name;
         this.since = since;
         this.keys = keys;
         this.values = values;
+        this.hasElements = values.parts().stream()
+                .anyMatch(part -> part instanceof Shape.ListOf || part instanceof Shape.Generated);
         this.keyCodec = new KeyCodec<>(keys);
-        this.entries = state.space().map(name, keyCodec, new StoredCodec<>(values));
+        this.entries = RunMap.in(state.space(), name);
     }
 
     /**
-     * Declares a secondary index, in the service's constructor. Each entry is charged about 200 bytes and both its keys for it.
+     * Declares a secondary index, in the service's constructor. Each entry is charged about 50 bytes and both its keys for it.
      * A later version adds an index with {@link Definition#index}.
      *
      * @param indexKeys any type that a map takes as its key
@@ -123,7 +112,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     }
 
     public Optional<V> get(K key) {
-        return Optional.ofNullable(entries.view().get(sortKey(key))).map(this::valueOf);
+        return Optional.ofNullable(find(sortKey(key))).map(this::valueOf);
     }
 
     public V getOrDefault(K key, V otherwise) {
@@ -140,22 +129,22 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     }
 
     public boolean contains(K key) {
-        return entries.contains(sortKey(key));
+        return find(sortKey(key)) != null;
     }
 
     /**
      * Adds or replaces an entry.
      *
-     * @throws RefusedException if the client's share of the {@link Definition#capacity} is used up, or a
+     * @throws RefusedException if the client's share of the {@link Definition#capacity} is used up, a key is too long, or a
      *     {@link ServiceIndex#unique unique} index refuses the value. Nothing has changed then
      * @throws IllegalArgumentException if the key or value cannot be encoded, such as one with a null field
      */
     public void put(K key, V value) {
-        SortKey<K> sortKey = sortKey(key);
-        put(sortKey, entries.view().get(sortKey), value);
+        SortKey sortKey = sortKey(key);
+        put(key, sortKey, find(sortKey), value);
     }
 
-    private void put(SortKey<K> key, @Nullable Stored<V> old, V value) {
+    private void put(K plainKey, SortKey key, @Nullable StoredValue<V> old, V value) {
         if (!state.admitsWrite(name, since)) {
             return;
         }
@@ -165,10 +154,14 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
                 name,
                 since);
         int version = state.versionFor(since);
-        write(key, old, stored(key, old, value, version), /* keepsAccount= */ false);
+        if (old == null) {
+            requireShort(key, name);
+            state.encode(keys, plainKey, version); // A key that no answer could hold is refused here.
+        }
+        write(key, old, stored(old, value, version), /* keepsAccount= */ false);
         if (state.isDefining()) {
             Digest entry = Digest.hasher()
-                    .addSized(keys.encode(key.key(), version))
+                    .addSized(keys.encode(plainKey, version))
                     .add(values.encode(value, version))
                     .digest();
             state.settings().fill(name, since, entry.bytes());
@@ -176,49 +169,78 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     }
 
     /** Writes an old entry under the version in force. Its owner pays for any growth, even beyond its quota. */
-    void rewrite(SortKey<K> key, Stored<V> old) {
+    void rewrite(SortKey key, StoredValue<V> old) {
         V migrated = valueOf(old);
         if (awaitsMigration(old)) {
             indexes.forEach(index -> index.checkUnmoved(old, migrated));
         }
-        write(key, old, stored(key, old, migrated, state.version()), /* keepsAccount= */ true);
+        write(key, old, stored(old, migrated, state.version()), /* keepsAccount= */ true);
     }
 
-    private Stored<V> stored(SortKey<K> key, @Nullable Stored<V> old, V value, int version) {
-        int keyBytes = old != null
-                ? old.keyBytes()
-                : state.encode(keys, key.key(), version).size();
-        int valueBytes = state.encode(values, value, version).size();
-        long account = old != null ? old.account() : StorageQuota.GROUP;
-        return new Stored<>(values.copy(value, version), account, keyBytes, valueBytes, version);
+    /** The heap holds a few keys of each range whole, so their length needs a limit. */
+    static void requireShort(SortKey key, String collection) {
+        if (key.size() > KEY_BYTES_MAX) {
+            throw new RefusedException(
+                    CoreStatus.KEY_TOO_LONG,
+                    "a key of " + collection + " takes " + key.size() + " bytes, and may take " + KEY_BYTES_MAX
+                            + ": use a shorter one, or its digest");
+        }
+    }
+
+    private StoredValue<V> stored(@Nullable StoredValue<V> old, V value, int version) {
+        long account = old != null ? old.account() : state.quota().account();
+        ByteString encoded = state.encode(values, value, version);
+        V kept = values.copy(value, version);
+        int elementSteps = hasElements ? StoredValue.elementSteps(values.shape(), kept) : 0;
+        work().spend(elementSteps); // So a value that could be written can be read.
+        return StoredValue.of(values, new StoredValue.Header(account, version, elementSteps), encoded, kept);
+    }
+
+    /** The entry under a key; null if there is none. A lookup that reads no block is free. */
+    @Nullable
+    StoredValue<V> find(SortKey key) {
+        long stepsBefore = work().stepsLeft();
+        ByteString bytes = entries.get(key);
+        if (work().stepsLeft() != stepsBefore) {
+            work().spend(0);
+        }
+        return bytes == null ? null : decoded.known(key, parse(bytes));
+    }
+
+    StoredValue<V> parse(ByteString bytes) {
+        return new StoredValue<>(values, bytes);
     }
 
     /** All checks come before the first change, because a handler may catch a refusal and go on. Null stands for no entry. */
-    private void write(SortKey<K> key, @Nullable Stored<V> old, @Nullable Stored<V> next, boolean keepsAccount) {
-        int before = old == null ? 0 : old.chargedBytes();
-        int after = next == null ? 0 : next.chargedBytes();
+    private void write(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next, boolean keepsAccount) {
+        int before = old == null ? 0 : StorageQuota.chargedBytes(key.size() + old.valueBytes());
+        int after = next == null ? 0 : StorageQuota.chargedBytes(key.size() + next.valueBytes());
+        if (old != null && !indexes.isEmpty()) {
+            work().spend(old.readSteps());
+        }
         List<Runnable> indexWrites = new ArrayList<>(indexes.size());
         for (ServiceIndex<?, K, V> index : indexes) {
-            ServiceIndex.Change change = index.prepare(key, old, next);
+            ServiceIndex.Change change = index.prepare(key, old, next, /* isBackfill= */ keepsAccount);
             before += change.bytesBefore();
             after += change.bytesAfter();
             indexWrites.add(change.write());
         }
         long account = charge(old, before, after, keepsAccount);
-        if (backfill != null && entries.isEmpty()) {
+        if (backfill != null && entries.size() == 0) {
             backfill.finish();
         }
         writes++;
         indexWrites.forEach(Runnable::run);
-        if (next == null) {
-            entries.remove(key);
-        } else {
-            entries.put(key, next.chargedTo(account));
-        }
+        entries.write(
+                key,
+                old == null ? null : old.bytes(),
+                next == null
+                        ? null
+                        : decoded.known(key, next.chargedTo(account)).bytes());
     }
 
     /** An entry passes to the writer's account only when it grows, so nobody can enlarge another client's charge. */
-    private long charge(@Nullable Stored<V> old, int before, int after, boolean keepsAccount) {
+    private long charge(@Nullable StoredValue<V> old, int before, int after, boolean keepsAccount) {
         StorageQuota quota = state.quota();
         if (old != null && (after <= before || keepsAccount)) {
             if (after != before) {
@@ -241,41 +263,47 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
 
     /** Replaces the value under a key, or the initial value if there is none, by a function of it. Returns the new value. */
     public V update(K key, V initial, UnaryOperator<V> change) {
-        SortKey<K> sortKey = sortKey(key);
-        Stored<V> old = entries.view().get(sortKey);
+        SortKey sortKey = sortKey(key);
+        StoredValue<V> old = find(sortKey);
         long writesBefore = writes;
         V changed = change.apply(old == null ? initial : valueOf(old));
-        put(
-                sortKey,
-                writesBefore == writes ? old : entries.view().get(sortKey),
-                changed); // The function may have written here.
+        put(key, sortKey, writesBefore == writes ? old : find(sortKey), changed); // The function may have written here.
         return changed;
     }
 
     /** Removes an entry, and returns its value if there was one. */
     public Optional<V> remove(K key) {
-        SortKey<K> sortKey = sortKey(key);
-        Stored<V> old = state.admitsWrite(name, since) ? entries.view().get(sortKey) : null;
+        SortKey sortKey = sortKey(key);
+        StoredValue<V> old = state.admitsWrite(name, since) ? find(sortKey) : null;
         if (old == null) {
             return Optional.empty();
         }
-        work().spend(1L + old.keyBytes() / ServiceState.BYTES_PER_STEP);
         V value = valueOf(old);
-        write(sortKey, old, null, /* keepsAccount= */ true);
+        delete(sortKey, old);
         return Optional.of(value);
     }
 
+    void delete(SortKey key, StoredValue<V> old) {
+        work().spend(1L + key.size() / ServiceState.BYTES_PER_STEP);
+        write(key, old, null, /* keepsAccount= */ true);
+    }
+
     /** The value that readers see. It has passed all migrations in force, whether or not the backfill has reached it. */
-    V valueOf(Stored<V> stored) {
+    V valueOf(StoredValue<V> stored) {
         return migrated(stored, state.space().work());
     }
 
-    boolean awaitsMigration(Stored<V> stored) {
+    boolean isBackfilling() {
+        return backfill != null && backfill.nextDueMicros() != Long.MAX_VALUE;
+    }
+
+    boolean awaitsMigration(StoredValue<V> stored) {
         Integer next = migrationByVersion.higherKey(stored.version());
         return next != null && next <= state.versionFor(since);
     }
 
-    private V migrated(Stored<V> stored, WorkMeter meter) {
+    private V migrated(StoredValue<V> stored, WorkMeter meter) {
+        meter.spend(stored.readSteps());
         V value = stored.value();
         if (awaitsMigration(stored)) {
             for (var migration : migrationByVersion
@@ -294,11 +322,11 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     /** The number of entries. It costs nothing. */
     @Override
     public int size() {
-        return entries.size();
+        return Ints.saturatedCast(entries.size());
     }
 
     @Override
-    Source<?, ?, K, V> source() {
+    Source<K, V> source() {
         return new Entries();
     }
 
@@ -323,27 +351,25 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         return backfill;
     }
 
-    ByteString encodeKey(K key) {
-        return keys.encode(key);
-    }
-
-    SortKey<K> sortKey(K key) {
+    SortKey sortKey(K key) {
         return keyCodec.of(key, Math.max(since, state.versionFor(since)));
     }
 
-    /** All entries, without counting work. */
+    /** All entries, without a limit on the work. */
     Stream<StateEntry> listed() {
-        return view().entrySet().stream()
+        return Streams.stream(storedFrom(SortKey.EMPTY))
                 .map(entry -> new StateEntry(
-                        name, Optional.of(entry.getKey().key()), migrated(entry.getValue(), new WorkMeter())));
+                        name,
+                        Optional.of(keyCodec.decode(entry.getKey())),
+                        migrated(parse(entry.getValue()), new WorkMeter())));
     }
 
     KeyCodec<K> keyCodec() {
         return keyCodec;
     }
 
-    NavigableMap<SortKey<K>, Stored<V>> view() {
-        return entries.view();
+    Iterator<Map.Entry<SortKey, ByteString>> storedFrom(SortKey key) {
+        return entries.entries(KeyBounds.from(key), /* isReversed= */ false);
     }
 
     WorkMeter work() {
@@ -355,61 +381,41 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     }
 
     /** The entries, as a range reads them. */
-    private final class Entries implements Source<K, Stored<V>, K, V> {
+    private final class Entries implements Source<K, V> {
         @Override
-        public NavigableMap<SortKey<K>, Stored<V>> sorted() {
-            return view();
+        public RunMap sorted() {
+            return entries;
         }
 
         @Override
-        public SortKey<?> boundOf(K key) {
+        public SortKey boundOf(K key) {
             return sortKey(key);
         }
 
         @Override
-        public SortKey<?> prefixOf(List<?> firstFields) {
+        public KeyBounds prefixOf(List<?> firstFields) {
             return keyCodec.prefix(firstFields);
         }
 
         @Override
-        public Map.Entry<K, V> read(K key, Stored<V> stored) {
-            work().spend(ENTRY_STEPS);
-            return Map.entry(key, valueOf(stored));
+        public WorkMeter work() {
+            return ServiceMap.this.work();
         }
 
         @Override
-        public void remove(K key) {
-            ServiceMap.this.remove(key);
-        }
-    }
-
-    /** The account in eight bytes, the negated version in four unless it is the first, the key's size in four, then the value. */
-    private record StoredCodec<V>(RecordCodec<V> values) implements Codec<Stored<V>> {
-        private static final int HEADER_BYTES_MAX = Long.BYTES + 2 * Integer.BYTES;
-
-        @Override
-        public ByteString encode(Stored<V> stored) {
-            ByteString value = values.encode(stored.value());
-            ByteBuffer bytes =
-                    ByteBuffer.allocate(HEADER_BYTES_MAX + value.size()).putLong(stored.account());
-            if (stored.version() != Mount.FIRST_VERSION) {
-                bytes.putInt(-stored.version());
-            }
-            value.copyTo(bytes.putInt(stored.keyBytes()));
-            return UnsafeByteOperations.unsafeWrap(bytes.array(), 0, bytes.position());
+        public K readKey(Map.Entry<SortKey, ByteString> stored) {
+            return keyCodec.decode(stored.getKey());
         }
 
         @Override
-        public Stored<V> decode(ByteString bytes) throws MalformedStateException {
-            ByteBuffer header = bytes.asReadOnlyByteBuffer();
-            try {
-                long account = header.getLong();
-                int version = header.slice().getInt() < -Mount.FIRST_VERSION ? -header.getInt() : Mount.FIRST_VERSION;
-                int keyBytes = header.getInt();
-                ByteString value = bytes.substring(bytes.size() - header.remaining());
-                return new Stored<>(values.decode(value), account, keyBytes, value.size(), version);
-            } catch (BufferUnderflowException e) {
-                throw new MalformedStateException("expected an account and a size, got " + bytes.size() + " bytes", e);
+        public V readValue(Map.Entry<SortKey, ByteString> stored) {
+            return valueOf(parse(stored.getValue()));
+        }
+
+        @Override
+        public void remove(Map.Entry<SortKey, ByteString> stored) {
+            if (admitsWrite()) {
+                delete(stored.getKey(), parse(stored.getValue()));
             }
         }
     }

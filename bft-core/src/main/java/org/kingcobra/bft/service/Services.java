@@ -92,12 +92,14 @@ public final class Services {
         return (service instanceof Dispatcher typed ? typed.implementation() : service).getClass();
     }
 
-    /** All that a typed service holds between two commands: its maps and cells, then its timers. Empty for other services. */
-    public static List<StateEntry> entries(Service service) {
+    /**
+     * All that a typed service holds between two commands: its maps and cells, then its timers. Empty for other services.
+     * The stream reads the state as it goes, so consume it before the next command.
+     */
+    public static Stream<StateEntry> entries(Service service) {
         return service instanceof TypedService typed
                 ? Stream.concat(typed.state().entries(), typed.timers().entries())
-                        .toList()
-                : List.of();
+                : Stream.empty();
     }
 
     /** As {@link #entries}, only the pending timers, in the order in which they fall due. */

@@ -36,6 +36,7 @@ public final class Archive {
     private final List<MerkleLog> logs = new ArrayList<>();
     private final TreeSet<Digest> lost = new TreeSet<>();
     private ArchiveStore store = new ArchiveStore.OnHeap();
+    private PageStore pages = PageStore.ON_HEAP;
     private @Nullable ArchiveException failure;
 
     Archive(int pageBytes) {
@@ -64,6 +65,26 @@ public final class Archive {
     /** Replaces the heap by another store for the files. Call it before the first command. */
     public void keepIn(ArchiveStore other) {
         store = other;
+    }
+
+    /** The store for the pages of typed maps. It is the heap until {@link #keepPagesIn} is called. */
+    public PageStore pages() {
+        return pages;
+    }
+
+    /** Replaces the heap by another store for new pages. */
+    public void keepPagesIn(PageStore other) {
+        pages = other;
+    }
+
+    /** Reads from a stored page. A failure is remembered for {@link #guard}. */
+    public <T> T watched(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (ArchiveException e) {
+            failure = e;
+            throw e;
+        }
     }
 
     /** The files whose roots are in the state, oldest first. All others are their {@link #children}. */

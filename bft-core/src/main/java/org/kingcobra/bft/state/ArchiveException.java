@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * An archive file is missing, damaged or unreadable. Other replicas may have it intact. So a replica that meets this in a
+ * An archive file or a stored page is missing, damaged or unreadable. Other replicas may have it intact. So a replica that meets this in a
  * command gives no answer, even if the service catches it. It starts again from its log, and fetches the file.
  */
 public final class ArchiveException extends RuntimeException {
@@ -13,5 +13,10 @@ public final class ArchiveException extends RuntimeException {
                 "archive file " + root + " " + problem
                         + "; a replica fetches lost files from its peers; check its disk",
                 cause);
+    }
+
+    /** For a {@link PageStore}: the message names the page and its file. */
+    public ArchiveException(String message, @Nullable Throwable cause) {
+        super(message, cause);
     }
 }

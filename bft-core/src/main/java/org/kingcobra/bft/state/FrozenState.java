@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.kingcobra.bft.internal.wire.CollectionSummary;
 import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
@@ -46,6 +47,11 @@ public final class FrozenState {
         spaces.get(spaces.size() - 1)
                 .parts()
                 .add(new Part(ByteString.copyFromUtf8(collection), own, contents.ownRoot()));
+    }
+
+    /** Passes on the pages that may lie on disk. Their digests are known. */
+    public void forEachStoredPage(Consumer<Page> action) {
+        pages.stream().filter(Page::isReadOnDemand).forEach(action);
     }
 
     /** The number of pages of all spaces. */

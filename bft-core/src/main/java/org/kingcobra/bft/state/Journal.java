@@ -46,6 +46,7 @@ public final class Journal {
     private @Nullable Object[] keys = new @Nullable Object[INITIAL_CHANGES];
     private @Nullable Object[] oldValues = new @Nullable Object[INITIAL_CHANGES];
     private final WorkMeter work = new WorkMeter();
+    private final StorageBudget storage = new StorageBudget();
     private int changes;
     private long epoch;
     private long committedEpoch;
@@ -75,6 +76,11 @@ public final class Journal {
     /** The archive in which the logs among these collections keep their old blocks. */
     public Archive archive() {
         return archive;
+    }
+
+    /** The budget that the services among these collections share. */
+    public StorageBudget storage() {
+        return storage;
     }
 
     /** The size of a page of these collections. */

@@ -27,6 +27,16 @@ public final class Page {
         default long copiedBytes() {
             return 0;
         }
+
+        /** See {@link Page#unverified}. */
+        default byte[] unverified(int offset, int length) {
+            return bytes().substring(offset, offset + length).toByteArray();
+        }
+
+        /** See {@link Page#isLost}. */
+        default boolean isLost() {
+            return false;
+        }
     }
 
     private @Nullable Source source;
@@ -34,6 +44,7 @@ public final class Page {
     private @Nullable Digest digest;
     private boolean isHeld;
     private boolean isReplaced;
+    private boolean isReadOnDemand;
 
     private Page(@Nullable Source source, @Nullable ByteString copy, @Nullable Digest digest) {
         this.source = source;
@@ -90,6 +101,38 @@ public final class Page {
                 ? copy
                 : Objects.requireNonNull(source, "expected a page that a snapshot holds")
                         .bytes();
+    }
+
+    /** A copy of some bytes of the page. If they come from a disk, they may be damaged or too few, so the caller must check them. */
+    public byte[] unverified(int offset, int length) {
+        return source != null
+                ? source.unverified(offset, length)
+                : bytes().substring(offset, offset + length).toByteArray();
+    }
+
+    /** Whether the disk is known to have lost the bytes. Reading them throws an {@link ArchiveException} until a peer has sent them. */
+    public boolean isLost() {
+        return source != null && source.isLost();
+    }
+
+    /** Declares that a state can be restored without these bytes, and that commands will read them. */
+    public void readOnDemand() {
+        isReadOnDemand = true;
+    }
+
+    /** Whether {@link #readOnDemand} was called. */
+    public boolean isReadOnDemand() {
+        return isReadOnDemand;
+    }
+
+    /** An equal page that holds its own bytes. */
+    Page inMemory() {
+        return source == null ? this : new Page(null, bytes(), digest);
+    }
+
+    /** An immutable copy of a list. It remembers its digest, so a collection returns it for as long as it is unchanged. */
+    public static List<Page> listOf(List<Page> pages) {
+        return PageList.copyOf(pages);
     }
 
     /** Marks the page as part of a snapshot, so its bytes must outlive changes of the state. */

@@ -8,8 +8,8 @@ import org.kingcobra.bft.state.Page.PageList;
 /** One named part of a service's state. */
 public interface ReplicatedCollection {
     /**
-     * The contents as pages, which later changes must not affect. Equal contents give equal pages, regardless of
-     * history. The cost should grow with the changes since the last call, and be small for each unchanged page.
+     * The contents as pages, which later changes must not affect. Equal histories give equal pages, also across a
+     * {@link #restore}. The cost should grow with the changes since the last call, and be small for each unchanged page.
      */
     List<Page> pages();
 
@@ -19,7 +19,7 @@ public interface ReplicatedCollection {
      */
     default void updatePages() {}
 
-    /** One digest for the contents as they are now. Equal contents give equal digests. */
+    /** One digest for the contents as they are now. Equal histories give equal digests. */
     default Digest root() {
         return ownRoot().orElseGet(() -> digestOf(pages()));
     }
@@ -38,6 +38,11 @@ public interface ReplicatedCollection {
      * @throws MalformedStateException if the pages do not decode
      */
     void restore(List<Page> pages) throws MalformedStateException;
+
+    /** Whether {@link #restore} gets pages that may lie on disk. Only the library's own maps can keep those from being deleted. */
+    default boolean readsOnDemand() {
+        return false;
+    }
 
     /** A digest over the digests of pages, which are brought up to date. */
     static Digest digestOf(List<Page> pages) {

@@ -175,6 +175,18 @@ public final class StateSpace {
         return Maps.transformValues(inState(), ReplicatedCollection::root);
     }
 
+    /** For the executor: the collections of a class, in the order of their names. */
+    public <C> List<C> collections(Class<C> type) {
+        return collections.values().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    boolean isInForce() {
+        return version > 0;
+    }
+
     /** For the executor: see {@link ReplicatedCollection#updatePages}. */
     public void updatePages() {
         collections.values().forEach(ReplicatedCollection::updatePages);
@@ -222,8 +234,12 @@ public final class StateSpace {
     @SuppressWarnings("IllegalCatch") // Codecs and state machines of users may throw anything.
     private void restore(String collection, List<Page> pages) throws MalformedStateException {
         try {
-            Objects.requireNonNull(collections.get(collection)).restore(pages);
-        } catch (MalformedStateException e) {
+            ReplicatedCollection contents = Objects.requireNonNull(collections.get(collection));
+            contents.restore(
+                    contents.readsOnDemand()
+                            ? pages
+                            : pages.stream().map(Page::inMemory).toList());
+        } catch (MalformedStateException | ArchiveException e) {
             throw e;
         } catch (Throwable e) {
             Invariants.stopUnlessCommon(e);

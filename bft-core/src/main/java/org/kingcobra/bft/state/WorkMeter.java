@@ -15,6 +15,7 @@ import org.kingcobra.bft.model.ClientId;
  */
 public final class WorkMeter {
     private long stepsLeft = Long.MAX_VALUE;
+    private long starts;
     private boolean exhausted;
     private Optional<Payer> payer = Optional.empty();
 
@@ -58,9 +59,15 @@ public final class WorkMeter {
 
     /** For the executor: begins a command that may cost this many steps. */
     public void start(long steps) {
+        starts++;
         stepsLeft = steps;
         exhausted = false;
         payer = Optional.empty();
+    }
+
+    /** A number that is constant within a command. It differs between replicas, so it may only be compared with itself. */
+    public long command() {
+        return starts;
     }
 
     /** Whether the command has asked for more steps than were left, even if the service caught the exception. */

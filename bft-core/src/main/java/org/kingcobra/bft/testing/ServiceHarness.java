@@ -132,7 +132,7 @@ public final class ServiceHarness {
         return executor.agreedTimeMicros();
     }
 
-    /** The whole state as it is now. Equal states give equal images. */
+    /** The whole state as it is now. Equal histories give equal images. */
     public StateImage snapshot() {
         return executor.snapshot();
     }

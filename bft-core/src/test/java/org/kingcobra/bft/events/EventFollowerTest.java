@@ -145,7 +145,7 @@ class EventFollowerTest {
 
     @Test
     void bytesLimitTheRetentionButTheNewestEventStays() throws InterruptedException {
-        group = ServiceHarness.with(Diary.mount(service -> service.retainEvents(100, 3 * 288)));
+        group = ServiceHarness.with(Diary.mount(service -> service.retainEvents(100, 3 * 128)));
         write("a", "b", "c", "d");
         assertEquals(List.of("b", "c", "d"), texts(page(fromOldest())));
         write("x".repeat(1_000));
@@ -327,7 +327,7 @@ class EventFollowerTest {
     void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
         write("a", "b", "c", "d");
         assertEquals(
-                "4-358c65e8d107e646 a8746bf1",
+                "4-358c65e8d107e646 f8a72b66",
                 page(fromOldest()).position() + " "
                         + group.stateRoots()
                                 .getOrDefault(Diary.NAME, Digest.ZERO)

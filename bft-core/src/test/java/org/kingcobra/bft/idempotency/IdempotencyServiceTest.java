@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -37,7 +38,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class IdempotencyServiceTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity BOB = ServiceHarness.identity("bob");
-    private static final Duration RETENTION = IdempotencyService.DEFAULT_RETENTION;
+    private static final Duration RETENTION = Duration.ofMinutes(10);
     private static final Duration STEP = Duration.ofSeconds(10);
     private static final long BUDGET_BYTES = 30_000;
 
@@ -165,6 +166,7 @@ class IdempotencyServiceTest {
 
     @Test
     void aFullShareRefusesNewIdsUntilOldOnesHaveExpired() {
+        run(RETENTION.multipliedBy(3)); // An outcome holds its batch and its time, which are shorter at first.
         counted("a");
         int added = fill(ALICE);
         run(RETENTION);
@@ -218,7 +220,7 @@ class IdempotencyServiceTest {
         AtomicInteger runs = new AtomicInteger();
         group = unjournaled((command, context) -> Reply.done("run " + runs.incrementAndGet()));
         List<ByteString> commands = IntStream.range(0, 4_096)
-                .mapToObj(i -> NamedRequest.payloadOf(count("i" + i, "")))
+                .mapToObj(i -> NamedRequest.payloadOf(count("i" + i, "x".repeat(900))))
                 .toList();
         long done = group.executeTogether(ALICE, NamedRequest.TAG, commands).stream()
                 .filter(Reply::isDone)
@@ -272,5 +274,24 @@ class IdempotencyServiceTest {
         group = ServiceHarness.with(
                 COUNTER, IdempotencyService.mount(Map.of(IdempotencyService.BUDGET_SETTING, "" + 2 * BUDGET_BYTES)));
         assertEquals(2 * expected, fill(ALICE), 8);
+    }
+
+    @Test
+    void byDefaultAnIdHoldsForADayAtTheDocumentedRate() {
+        Duration day = Duration.ofHours(24);
+        long budgetBytes = ((long) GroupConfig.Rules.usual().storedMebibytesMax() << 20) / 2;
+        // The budget of one second must hold that second's ids.
+        group = ServiceHarness.with(
+                COUNTER,
+                IdempotencyService.mount(
+                        IdempotencyService.DEFAULT_RETENTION, budgetBytes / day.toSeconds() * 60 / 62));
+        group.advance(Duration.ofDays(20_000));
+        counted("a");
+        flood(450, "x".repeat(45));
+        for (int minute = 0; minute < day.toMinutes(); minute += 12) {
+            group.advance(Duration.ofMinutes(12));
+        }
+        fill(ALICE);
+        assertEquals("1", counted("a"));
     }
 }

@@ -21,7 +21,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** A map and its indexes equal a {@link TreeMap} under undo, restoring and an upgrade. */
+/** A map and its indexes equal a {@link TreeMap} under undo, flushes, restoring and an upgrade. */
 class ServiceIndexProperties {
     /** Some begin others, and some have the lowest and the highest bytes. */
     private static final List<String> TEXTS = List.of("", "\0", "bob", "bob\0", "bobby", "\u00fe", "\uffff");
@@ -43,6 +43,9 @@ class ServiceIndexProperties {
 
     record Step(Verb verb, String name, Player player, boolean isUndone, boolean isRestored) implements Command<Done> {}
 
+    /** Adds or removes so many entries that the map and its indexes move their buffers to pages. */
+    record Ballast(boolean isAdded) implements Command<Done> {}
+
     static final class League {
         final ServiceMap<String, Player> players;
         final ServiceIndex<String, String, Player> byTeam;
@@ -55,6 +58,12 @@ class ServiceIndexProperties {
             byValue = players.index("value", Player.class, player -> player).unique(Refusal.TAKEN);
             byShirt = service.since(2).index(players, "shirt", Long.class, Player::shirt);
             service.since(2).migrate(players, ServiceIndexProperties::migrated, byValue);
+            service.action(Ballast.class, (ballast, call) -> {
+                byTeam.withKey("ballast").clear();
+                for (int i = 0; ballast.isAdded() && i < 70; i++) {
+                    players.put(i + "x".repeat(1_900), new Player("ballast", i));
+                }
+            });
             service.action(Step.class, (step, call) -> {
                 try {
                     switch (step.verb()) {
@@ -126,6 +135,10 @@ class ServiceIndexProperties {
                                 .removeIf(player ->
                                         player.team().equals(step.player().team()));
                 }
+            }
+            if (step.name().equals("bob") && !step.isRestored()) {
+                harness.client("alice").call(new Ballast(true));
+                harness.client("alice").call(new Ballast(false));
             }
             harness = step.isRestored() ? harness.restoredCopy() : harness;
             assertRange(harness.service(League.class).players, List.copyOf(model.entrySet()), name -> true);

@@ -277,7 +277,7 @@ class ServiceIndexTest {
     @Test
     void anIndexIsChargedToTheOwnerOfEachEntryAndRefunded() {
         harness = ServiceHarness.with(release((service, invoices) -> {
-            service.capacity(2 * 10 * 224);
+            service.capacity(2 * 10 * 64);
             byAmount(service.since(2), invoices);
         }));
         harness.switchTo(1, 1);
@@ -323,10 +323,15 @@ class ServiceIndexTest {
 
     @Test
     void aRefusedWritePaysForTheStoredIndexKey() {
-        harness = ServiceHarness.with(release((service, invoices) ->
-                invoices.index("number", String.class, Invoice::number).unique(Refusal.TAKEN)));
+        harness = ServiceHarness.with(release((service, invoices) -> service.since(2)
+                .index(invoices, "number", String.class, Invoice::number)
+                .unique(Refusal.TAKEN)));
+        harness.switchTo(1, 1);
         call(new Put(1, new Invoice("n".repeat(500_000), 1)));
         call(new Put(2, new Invoice("taken", 1)));
+        harness.switchTo(1, 2); // Only a backfill takes so long a key.
+        settle();
+        assertRefused(CoreStatus.KEY_TOO_LONG, new Put(3, new Invoice("n".repeat(ServiceMap.KEY_BYTES_MAX), 1)));
         var flood = Collections.nCopies(100, NamedRequest.payloadOf(new Put(1, new Invoice("taken", 1))));
         long executed = harness.executeTogether(ServiceHarness.identity("bob"), NamedRequest.TAG, flood).stream()
                 .filter(reply -> reply.is(Refusal.TAKEN))

@@ -85,7 +85,7 @@ class ServiceMapTest {
     private static int fill(Client client, String order) {
         for (int added = 0; ; added++) {
             Answer<Done> answer =
-                    client.submit(new Put(new Line(order, added), 800)).join();
+                    client.submit(new Put(new Line(order, added), 960)).join();
             if (!answer.isDone()) {
                 assertTrue(answer.is(CoreStatus.STORAGE_QUOTA_EXHAUSTED), answer::toString);
                 return added;

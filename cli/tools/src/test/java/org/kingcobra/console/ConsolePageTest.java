@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -205,7 +206,8 @@ class ConsolePageTest {
                                 Optional.empty(),
                                 List.of(),
                                 0,
-                                List.of())),
+                                List.of(),
+                                new TreeMap<>())),
                         ""))
                 .toList();
         String page = ConsolePage.html(

@@ -115,6 +115,8 @@ public enum FaultKind {
         /** Writes fail. */
         FAILING,
         /** A sync takes a hundred times as long. */
-        SLOW
+        SLOW,
+        /** At the beginning and the end of the period, a bit flips in a page of a typed map. At most f disks of a run do that. */
+        ROTTING
     }
 }

@@ -137,7 +137,10 @@ public final class FaultPlans {
                 case CLOG ->
                     Combinators.combine(windows(), replicaIds(), replicaIds()).as(Fault.Clog::new);
                 case DISK ->
-                    Combinators.combine(replicaIds(), windows(), Arbitraries.of(DiskFaultKind.class))
+                    Combinators.combine(
+                                    replicaIds(),
+                                    windows(),
+                                    Arbitraries.of(DiskFaultKind.FULL, DiskFaultKind.FAILING, DiskFaultKind.SLOW))
                             .as(Fault.DiskFault::new);
                 case BYZANTINE ->
                     Combinators.combine(replicaIds(), windows(), Arbitraries.of(Behaviour.class))

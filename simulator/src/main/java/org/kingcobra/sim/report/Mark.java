@@ -81,6 +81,8 @@ public enum Mark {
     MESSAGE_CLOGGED,
     PAUSED,
     SKEWED,
+    /** A running replica has found a damaged page, and has started again from its log. */
+    PAGE_DAMAGED,
     DISK_FAILED,
     DISK_SLOW,
     DISK_FULL

@@ -152,7 +152,7 @@ public final class BackupFile {
         }
     }
 
-    /** Reads a backup. Its pages take memory, and its archive files stay in the file. */
+    /** Reads a backup. Its pages and archive files stay in the file. */
     static StoredHistory read(Path file) throws IOException {
         boolean hasComparableHeads = Arrays.equals(verify(file), MAGIC);
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
@@ -196,6 +196,7 @@ public final class BackupFile {
     /** Collects the entries of one file. */
     private static final class Reader {
         private final Path file;
+        private final FileChannel channel;
         private final List<Message.Decided> decisions = new ArrayList<>();
         private final List<Page> pages = new ArrayList<>();
         private final Map<Digest, Range<Long>> archived = new TreeMap<>();
@@ -203,8 +204,9 @@ public final class BackupFile {
         private Optional<Certificate> checkpoint = Optional.empty();
         private ByteString summary = ByteString.EMPTY;
 
-        Reader(Path file) {
+        Reader(Path file) throws IOException {
             this.file = file;
+            this.channel = FileChannel.open(file);
         }
 
         void entry(byte kind, int length, RandomAccessFile in) throws IOException {
@@ -219,7 +221,8 @@ public final class BackupFile {
                     checkpoint = Optional.of(MessageCodec.decodeCertificate(CertificateProto.parseFrom(payload))
                             .orElseThrow(() -> new IllegalArgumentException("its certificate is unreadable")));
                 case SUMMARY -> summary = payload;
-                case PAGE -> pages.add(Page.of(payload));
+                case PAGE ->
+                    pages.add(Page.from(new FilePage(file, channel, end - length, length, Digest.of(payload))));
                 case ARCHIVED -> archived.put(new Digest(payload), Range.closedOpen(in.getFilePointer(), end));
                 default -> throw new IllegalArgumentException("it has an entry of kind " + kind);
             }

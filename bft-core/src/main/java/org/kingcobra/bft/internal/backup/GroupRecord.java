@@ -93,7 +93,8 @@ public record GroupRecord(
                 rules.checkpointInterval(),
                 rules.clientsMax(),
                 rules.rememberedBytesMax(),
-                rules.pageBytes());
+                rules.pageBytes(),
+                (long) rules.storedMebibytesMax() << 20);
     }
 
     /** The content of its file, which ends with a SHA-256 of the rest. */
@@ -129,7 +130,8 @@ public record GroupRecord(
                         .setRememberedBytesMax(rules.rememberedBytesMax())
                         .setPageBytes(rules.pageBytes())
                         .setBatchEnvelopesMax(rules.batchEnvelopesMax())
-                        .setEnvelopeBytesMax(rules.envelopeBytesMax()))
+                        .setEnvelopeBytesMax(rules.envelopeBytesMax())
+                        .setStoredMebibytesMax(rules.storedMebibytesMax()))
                 .addAllServices(Lists.transform(services, ServiceRecord::encode))
                 .addAllSettings(settings.entrySet().stream()
                         .map(setting -> SettingProto.newBuilder()
@@ -166,7 +168,8 @@ public record GroupRecord(
                         rules.getRememberedBytesMax(),
                         rules.getPageBytes(),
                         rules.getBatchEnvelopesMax(),
-                        rules.getEnvelopeBytesMax()),
+                        rules.getEnvelopeBytesMax(),
+                        rules.getStoredMebibytesMax()),
                 encoded.getServicesList().stream().map(ServiceRecord::decode).toList(),
                 encoded.getSettingsList().stream()
                         .collect(ImmutableSortedMap.toImmutableSortedMap(

@@ -295,6 +295,7 @@ public final class StoredGroup {
                         Ed25519.fastest())
                 .inHistory(candidate.history());
         host.archive().keepIn(new FoundFiles(host.archive()));
+        host.archive().keepPagesIn(new FilePage.Scratch());
         StoredHistory.Contents contents = candidate.contents().get();
         long membership = 0;
         if (candidate.extent().checkpoint() > 0) {

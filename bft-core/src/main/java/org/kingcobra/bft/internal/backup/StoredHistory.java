@@ -32,7 +32,7 @@ import org.kingcobra.bft.model.Digest;
  * yet.
  *
  * @param source the backup, or the folder with the log
- * @param contents reads the snapshot and the batches, which may take as much memory as a replica does
+ * @param contents verifies the pages of the snapshot, and reads the batches
  * @param archive gives an archive file by its root, or no bytes
  */
 record StoredHistory(

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
@@ -39,6 +40,7 @@ import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.store.Compaction;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.Explain;
@@ -56,6 +58,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
@@ -70,6 +73,7 @@ public final class BatchExecutor {
     private final boolean isPreset;
 
     private long sequence;
+    private long flushedBytes;
     private long switchedAt = -1;
     private Digest chainHead;
 
@@ -114,6 +118,7 @@ public final class BatchExecutor {
     private BatchExecutor(
             Genesis genesis, EnvelopeReader check, Release release, ExecutionLimits rules, SignatureCheck signatures) {
         Journal journal = new Journal(rules.pageBytes());
+        journal.storage().limitTo(rules.storedBytesMax());
         CoreState state = new CoreState(genesis, journal, rules);
         CoreCommands commands = new CoreCommands(signatures, state, rules, this::query);
         MountedServices services = new MountedServices(release.mounts(), journal);
@@ -366,7 +371,23 @@ public final class BatchExecutor {
         chainHead = execution.chainHead();
         env.state.endBatch(execution);
         followVersions();
+        flushedBytes = Compaction.afterBatch(env.services.maps(), pageBytes());
         return execution;
+    }
+
+    /** The size of the pages that the last batch has written. */
+    public long flushedBytes() {
+        return flushedBytes;
+    }
+
+    /** Passes on the pages that the state reads from its {@link Archive#pages store}. */
+    public void forEachStoredPage(Consumer<Page> action) {
+        env.services.maps().forEach(map -> map.forEachRunPage(action));
+    }
+
+    /** How much the services store. The caller must not change it. */
+    public StorageBudget storage() {
+        return env.journal.storage();
     }
 
     /** The mounted service of this class, for reading between two batches. The caller must not change it. */
@@ -494,7 +515,7 @@ public final class BatchExecutor {
         return roots;
     }
 
-    /** The whole state as it is now, page by page; equal states give equal images. */
+    /** The whole state as it is now, page by page; equal histories give equal images. */
     public StateImage snapshot() {
         return freeze().image();
     }

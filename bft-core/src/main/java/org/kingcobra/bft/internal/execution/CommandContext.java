@@ -318,11 +318,6 @@ final class CommandContext {
         }
 
         @Override
-        public long heapBytes() {
-            return env.rules().heapBytes();
-        }
-
-        @Override
         public long idFloor() {
             return env.state().idFloor.get();
         }

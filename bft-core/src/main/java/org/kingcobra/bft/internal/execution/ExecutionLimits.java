@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.math.LongMath;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Journal;
 
@@ -16,9 +17,21 @@ import org.kingcobra.bft.state.Journal;
  *     bytes
  * @param rememberedBytesMax the memory for remembered results. The answers of one batch may take half as much
  * @param pageBytes the page size of the state, on which the signed checkpoints depend
+ * @param storedBytesMax see {@link org.kingcobra.bft.state.StorageBudget}
  */
 public record ExecutionLimits(
-        int window, int checkpointInterval, int clientsMax, long rememberedBytesMax, int pageBytes) {
+        int window,
+        int checkpointInterval,
+        int clientsMax,
+        long rememberedBytesMax,
+        int pageBytes,
+        long storedBytesMax) {
+    /** The index of a page on disk takes about a 30th of its size, and may take a third of the heap. */
+    private static final int STORED_PER_HEAP = 10;
+
+    /** Pages in the heap hold obsolete entries too, and snapshots keep replaced pages. */
+    private static final int HEAP_PER_STORED = 8;
+
     private static final int CLIENT_BYTES = 640;
 
     /** With a smaller table, a burst of new clients could evict a client while its operation is in flight. */
@@ -49,21 +62,32 @@ public record ExecutionLimits(
         this(window, checkpointInterval, clientsMax, rememberedBytesMax, Journal.PAGE_BYTES);
     }
 
+    /** Limits under which only their own capacities bound the services. */
+    public ExecutionLimits(int window, int checkpointInterval, int clientsMax, long rememberedBytesMax, int pageBytes) {
+        this(window, checkpointInterval, clientsMax, rememberedBytesMax, pageBytes, Long.MAX_VALUE);
+    }
+
+    /** The bytes that all services may store, with this heap for one replica. */
+    public static long storedBytesFor(long heapBytes, boolean isOnDisk) {
+        return isOnDisk ? LongMath.saturatedMultiply(heapBytes, STORED_PER_HEAP) : heapBytes / HEAP_PER_STORED;
+    }
+
     /**
      * The same rules for replicas with less memory: an eighth of it for results, a sixteenth for clients, within
      * bounds.
      *
      * @param heapBytes the heap of the smallest replica
      */
-    public ExecutionLimits withinHeap(long heapBytes) {
+    public ExecutionLimits withinHeap(long heapBytes, boolean isOnDisk) {
         long clients = Math.max(CLIENTS_MIN, Math.min(CLIENTS_MAX, heapBytes / 16 / CLIENT_BYTES));
         long remembered = Math.max(REMEMBERED_BYTES_MIN, Math.min(REMEMBERED_BYTES_MAX, heapBytes / 8));
-        return new ExecutionLimits(window, checkpointInterval, (int) clients, remembered, pageBytes);
+        return new ExecutionLimits(
+                window, checkpointInterval, (int) clients, remembered, pageBytes, storedBytesFor(heapBytes, isOnDisk));
     }
 
-    /** The heap of one replica from which {@link #withinHeap} has made these limits, as far as its bounds show it. */
-    long heapBytes() {
-        return 8 * rememberedBytesMax;
+    /** The heap of one replica with a folder, from which {@link #withinHeap} has made these limits. */
+    public long heapBytes() {
+        return storedBytesMax / STORED_PER_HEAP;
     }
 
     /** The most windows of one key. Only a group with a very small table has fewer than the fixed limit. */

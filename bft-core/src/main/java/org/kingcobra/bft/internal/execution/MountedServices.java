@@ -29,6 +29,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ServiceVersions.InForce;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
+import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.model.Digest;
@@ -109,6 +110,7 @@ final class MountedServices {
     private final List<ServiceRange> ranges;
     private List<Mounted> mounted = List.of();
     private List<StateSpace> spaces = List.of();
+    private List<RunMap> maps = List.of();
     private Table inForce = Table.NONE;
     /** The encoded schema of the services in force, once a client has asked for it. */
     private @Nullable Description description;
@@ -301,6 +303,9 @@ final class MountedServices {
         }
         mounted = List.copyOf(running);
         spaces = mounted.stream().map(Mounted::space).toList();
+        maps = spaces.stream()
+                .flatMap(space -> space.collections(RunMap.class).stream())
+                .toList();
         inForce = table;
         description = null;
     }
@@ -379,5 +384,10 @@ final class MountedServices {
 
     List<StateSpace> spaces() {
         return spaces;
+    }
+
+    /** The maps on disk of the services in force, by tag and name. */
+    List<RunMap> maps() {
+        return maps;
     }
 }

@@ -23,7 +23,7 @@ final class PermittedClients {
     /** The most keys on the list. A revoked key leaves no entry. */
     static final int LISTED_MAX = 1 << 20;
 
-    private static final long DEPOSIT_STEPS_MAX = 1 << 10;
+    private static final long DEPOSIT_STEPS_MAX = 1 << 13;
 
     private final Configurations configurations;
     private final Journal journal;

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.state.ArchiveException;
 
 /**
  * An exception of a service, which is a bug that all replicas meet alike. It is for the log only. No text of an
@@ -59,8 +60,9 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
             }
         }
 
+        /** A lost page is no bug of a service, and the replica reports it itself. */
         void add(ServiceFailure failure) {
-            if (failures.size() < KEPT_MAX) {
+            if (failures.size() < KEPT_MAX && !(failure.thrown instanceof ArchiveException)) {
                 failures.add(failure);
             }
         }

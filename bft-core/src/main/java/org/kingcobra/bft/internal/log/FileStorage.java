@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,6 +22,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.log.ReplicaFolder.GrowingFile;
+import org.kingcobra.bft.state.ArchiveStore;
 
 /**
  * A replica's files in a folder of its own, which is locked while the storage is open. {@link #append} and
@@ -33,7 +37,8 @@ public final class FileStorage implements Storage, AutoCloseable {
     private static final int WRITE_BYTES = 1 << 20;
 
     /** When more is queued, {@link #append} waits for the disk. */
-    private static final long QUEUE_BYTES_MAX = 64L << 20;
+    private static final long QUEUE_BYTES_MAX =
+            Math.max(WRITE_BYTES, Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 64));
 
     /** A file is preallocated only if the free space is this many times as large as the extension. */
     private static final int PREALLOCATION_MARGIN = 64;
@@ -44,13 +49,15 @@ public final class FileStorage implements Storage, AutoCloseable {
     private final ReplicaFolder folder;
     private final ArchiveFolder archive;
     private final SetAsideFolder setAside;
+    private final FileReaders readers;
     private final long bytesMax;
     private final Thread thread;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition hasWork = lock.newCondition();
     private final Condition hasWritten = lock.newCondition();
-    private final TreeMap<String, Content> files = new TreeMap<>();
+    private final Map<String, Content> files = new LinkedHashMap<>();
+    private final Set<Content> withQueuedPages = new LinkedHashSet<>();
     private List<Task> queue = new ArrayList<>();
     private List<Waiting> syncs = new ArrayList<>();
     private long queuedBytes;
@@ -63,6 +70,10 @@ public final class FileStorage implements Storage, AutoCloseable {
     /** A file, and its length including the queued bytes. */
     private static final class Content {
         private final GrowingFile file;
+
+        /** The pieces of a page file that are not written yet, by their offsets. */
+        private final TreeMap<Long, ByteString> queued = new TreeMap<>();
+
         private long end;
 
         Content(GrowingFile file) {
@@ -83,6 +94,7 @@ public final class FileStorage implements Storage, AutoCloseable {
         this.folder = folder;
         this.archive = new ArchiveFolder(name);
         this.setAside = new SetAsideFolder(name.toAbsolutePath());
+        this.readers = new FileReaders(name.toAbsolutePath());
         this.bytesMax = bytesMax;
         folder.files().forEach((file, found) -> files.put(file, new Content(found)));
         thread = new Thread(this::run, "kingcobra-log-" + name.getFileName());
@@ -138,6 +150,10 @@ public final class FileStorage implements Storage, AutoCloseable {
             long end = content.end + bytes.size();
             if (!reserveSpace(end - Math.max(content.end, content.file.allocated()))) {
                 return Outcome.NO_SPACE;
+            }
+            if (file.startsWith(LogFiles.PAGES)) {
+                content.queued.put(content.end, bytes);
+                withQueuedPages.add(content);
             }
             content.end = end;
             files.put(file, content);
@@ -207,6 +223,7 @@ public final class FileStorage implements Storage, AutoCloseable {
             for (Content content : moving.values()) {
                 folder.forget(content.file);
             }
+            moving.keySet().forEach(readers::forget);
             moving.clear();
             setAside.finish(target);
             return Outcome.WRITTEN;
@@ -270,6 +287,8 @@ public final class FileStorage implements Storage, AutoCloseable {
     public void delete(String file) {
         lock.lock();
         try {
+            readers.forget(file);
+            withQueuedPages.remove(files.get(file));
             Optional.ofNullable(files.remove(file)).ifPresent(content -> queue.add(() -> folder.delete(content.file)));
         } finally {
             lock.unlock();
@@ -302,6 +321,26 @@ public final class FileStorage implements Storage, AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** The read never waits for the writing thread. */
+    @Override
+    public byte[] read(String file, int offset, int length) {
+        lock.lock();
+        try {
+            Content content = files.get(file);
+            if (content == null) {
+                return new byte[0];
+            }
+            Map.Entry<Long, ByteString> piece = content.queued.floorEntry((long) offset);
+            if (piece != null) {
+                return ArchiveStore.slice(piece.getValue(), (int) (offset - piece.getKey()), length)
+                        .toByteArray();
+            }
+        } finally {
+            lock.unlock();
+        }
+        return readers.read(file, offset, length);
     }
 
     /**
@@ -377,6 +416,11 @@ public final class FileStorage implements Storage, AutoCloseable {
         try {
             failure = failed;
             isWriting = false;
+            if (failed.isEmpty()) { // Page files are never preallocated.
+                withQueuedPages.forEach(content ->
+                        content.queued.headMap(content.file.allocated()).clear());
+                withQueuedPages.removeIf(content -> content.queued.isEmpty());
+            }
             freeBytes = 0; // Other programs write to the device too, so the free space is measured again.
             hasWritten.signalAll();
         } finally {
@@ -438,6 +482,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     private void end() {
         try (folder) {
             archive.close();
+            readers.close();
             for (Content content : files.values()) {
                 content.file.close(failure.isEmpty());
             }

@@ -98,7 +98,7 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
         MARK(3),
         /** Opens a snapshot. */
         SNAPSHOT(4),
-        /** A page of a state, or the digests of pages. */
+        /** The digests and places of some pages. */
         PIECE(5);
 
         private final byte code;

@@ -67,7 +67,9 @@ public final class LogSalvage {
 
     /** One snapshot, if all its pages are intact. */
     public Optional<Recovered.Snapshot> snapshot(ByteString owner, long sequence) {
-        return new SnapshotFiles(storage, owner).read(sequence);
+        return new SnapshotFiles(storage, owner)
+                .read(sequence)
+                .filter(found -> found.lostPages().isEmpty());
     }
 
     /** Passes on every intact record of an owner, also those after a damaged frame. */

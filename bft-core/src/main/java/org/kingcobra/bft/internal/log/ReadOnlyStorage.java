@@ -18,6 +18,7 @@ public final class ReadOnlyStorage implements Storage {
     private final Path folder;
 
     private final long fileBytesMax;
+    private final FileReaders readers;
 
     public ReadOnlyStorage(Path folder) {
         this(folder, Long.MAX_VALUE);
@@ -27,6 +28,8 @@ public final class ReadOnlyStorage implements Storage {
     public ReadOnlyStorage(Path folder, long fileBytesMax) {
         this.folder = folder;
         this.fileBytesMax = fileBytesMax;
+        this.readers = new FileReaders(folder);
+        readers.close(); // Nobody closes this view, so it keeps no file open.
     }
 
     @Override
@@ -53,6 +56,11 @@ public final class ReadOnlyStorage implements Storage {
     @Override
     public ByteString read(String file) {
         return read(folder.resolve(file));
+    }
+
+    @Override
+    public byte[] read(String file, int offset, int length) {
+        return readers.read(file, offset, (int) Math.min(length, fileBytesMax));
     }
 
     private ByteString read(Path path) {

@@ -8,6 +8,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
 /**
@@ -17,7 +18,7 @@ import org.kingcobra.bft.state.StateImage;
  * @param incarnation the incarnation that cast these votes; empty if it is unknown
  * @param cut the checkpoint up to which records may be missing
  * @param records in order. For a {@link Damage#DAMAGED} log, these are the records before the damage
- * @param snapshot the newest intact snapshot
+ * @param snapshot the newest intact snapshot, or else one with {@link Snapshot#lostPages}
  */
 public record Recovered(
         Damage damage,
@@ -46,6 +47,11 @@ public record Recovered(
     public record Snapshot(Certificate checkpoint, StateImage state) {
         public long sequence() {
             return checkpoint.sequence();
+        }
+
+        /** The pages of its maps that the disk has lost. */
+        public List<Page> lostPages() {
+            return state.pages().stream().filter(Page::isLost).toList();
         }
     }
 

@@ -83,8 +83,8 @@ final class Recovery {
     record Result(Recovered recovered, LogEnd end, SnapshotFiles snapshots) {}
 
     Result read() {
-        Optional<Recovered.Snapshot> snapshot = snapshots.readNewest();
         if (readable.isEmpty()) {
+            Optional<Recovered.Snapshot> snapshot = snapshots.readBest(Cut.NONE);
             boolean wasSynced = marked > 0 || snapshot.isPresent() || loss.isPresent();
             return nothing(
                     wasSynced ? Damage.DAMAGED : Damage.EMPTY,
@@ -93,6 +93,8 @@ final class Recovery {
         }
         Optional<Long> begin = latest().map(segment -> segment.header().begin());
         begin.ifPresentOrElse(this::readFrom, () -> lose("the first segment of its log is missing or damaged"));
+        Optional<Recovered.Snapshot> snapshot =
+                snapshots.readBest(last.map(end -> end.header().cut()).orElse(Cut.NONE));
         return loss.isPresent() ? nothing(Damage.DAMAGED, loss.get(), snapshot) : intact(begin.orElseThrow(), snapshot);
     }
 

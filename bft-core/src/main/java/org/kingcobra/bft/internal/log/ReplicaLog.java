@@ -10,13 +10,16 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.Page;
 
 /**
  * The durable log of one replica (rule 10). Writes go to the storage at once, but are durable only after a sync that
@@ -36,6 +39,7 @@ public final class ReplicaLog {
     private final VoteRing ring;
 
     private Optional<SnapshotFiles.Writing> writing = Optional.empty();
+    private Consumer<Consumer<Page>> pagesInUse = keep -> {};
     private long sliceBytes;
 
     /** The writes up to the last slice of a snapshot. */
@@ -90,7 +94,7 @@ public final class ReplicaLog {
     private void deleteUnreadableSnapshots(Optional<Recovered.Snapshot> newestIntact) {
         long newest = newestIntact.map(Recovered.Snapshot::sequence).orElse(-1L);
         snapshots.sequences().tailSet(newest, false).forEach(sequence -> storage.delete(SnapshotFiles.name(sequence)));
-        snapshots.unused().forEach(storage::delete);
+        snapshots.collect(pagesInUse).forEach(storage::delete);
     }
 
     /**
@@ -169,6 +173,25 @@ public final class ReplicaLog {
         return archive;
     }
 
+    /** The store for the pages of the replica's maps and downloads. */
+    public PageFiles pages() {
+        return snapshots.pages();
+    }
+
+    /** Names the pages that must stay readable beside those of the newest snapshot. The log asks before it deletes any. */
+    public void keepPages(Consumer<Consumer<Page>> inUse) {
+        pagesInUse = inUse;
+    }
+
+    /** Whether further pages may be stored. If too many wait for space, the log frees what it can. */
+    public boolean takesPages() {
+        if (!pages().isBackedUp()) {
+            return true;
+        }
+        freeSpace();
+        return false;
+    }
+
     /** The number of writes so far, which a sync that begins now covers. */
     public long writes() {
         return writes;
@@ -231,7 +254,7 @@ public final class ReplicaLog {
                 isAlive,
                 "a record of kind %s in a log without an incarnation",
                 entry.getClass().getSimpleName());
-        Storage.Outcome outcome = writer.append(entry);
+        Storage.Outcome outcome = pages().flush() ? writer.append(entry) : Storage.Outcome.NO_SPACE;
         if (outcome == Storage.Outcome.NO_SPACE) {
             freeSpace();
         } else {
@@ -267,7 +290,10 @@ public final class ReplicaLog {
      * deletes the rest later.
      */
     public Storage.Outcome checkpoint(Recovered.Snapshot snapshot) {
-        writing.ifPresent(SnapshotFiles.Writing::abandon);
+
+        snapshot.lostPages().stream().findFirst().ifPresent(lost -> {
+            throw new ArchiveException(lost + " of a fetched state is damaged already: check the disk", null);
+        });
         writing = Optional.empty();
         return beginCheckpoint(snapshot, Long.MAX_VALUE);
     }
@@ -312,9 +338,11 @@ public final class ReplicaLog {
             writes++;
             unsyncedSnapshots.put(snapshot.sequence(), new Unsynced(snapshot.checkpoint(), writes));
             return cut();
-        } else if (end.get() == Storage.Outcome.NO_SPACE) {
+        }
+        if (end.get() == Storage.Outcome.NO_SPACE) {
             freeSpace();
         }
+        deleteUnusedPages();
         return end.get();
     }
 
@@ -341,6 +369,9 @@ public final class ReplicaLog {
             }
             syncedSnapshots.headMap(newest).clear();
             snapshots.sequences().headSet(newest).forEach(this::drop);
+        }
+        if (deletions.isEmpty()) {
+            deleteUnusedPages();
         }
         if (deletions.isEmpty() && ring.shrink()) {
             writes++;
@@ -377,7 +408,14 @@ public final class ReplicaLog {
     }
 
     private void drop(long snapshot) {
-        snapshots.drop(snapshot).forEach(this::deleteOnceSynced);
+        deleteOnceSynced(snapshots.drop(snapshot));
+        deleteUnusedPages();
+    }
+
+    private void deleteUnusedPages() {
+        List<Page> unfinished =
+                writing.map(open -> open.snapshot().state().pages()).orElse(List.of());
+        snapshots.collect(pagesInUse.andThen(unfinished::forEach)).forEach(this::deleteOnceSynced);
     }
 
     /** Removes a file when everything that was written up to now is on disk. */

@@ -1,62 +1,77 @@
 package org.kingcobra.bft.internal.log;
 
-import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.Frame.Chain;
 import org.kingcobra.bft.internal.log.Frame.FrameKind;
-import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.wire.SnapshotProto;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
 /**
- * A replica's snapshots. Each has a head file with its owner, its checkpoint and the digests of its pages. The pages
- * are in separate files that snapshots share, so a snapshot writes only the changed pages.
+ * A replica's snapshots. Each has a head file with its owner, its checkpoint, and the digests and places of its pages. The pages
+ * are in {@link PageFiles}, which snapshots and maps share. So a snapshot writes only the pages that are not there yet.
  *
- * <p>A page file is compacted when half of it is obsolete, or when it is no larger than all newer data. So there are
- * few files, and together they are at most twice as large as the state.
+ * <p>A snapshot also compacts older page files: one that is two thirds obsolete, and a small one that is no larger than all newer
+ * data. So there are few files, and those from before the previous snapshot are at most three times as large as the state.
  */
 final class SnapshotFiles {
-    /** A page file ends at this size, and then stays while half of it is needed. */
-    static final int FILE_BYTES = 64 << 20;
+    private static final int SMALL_FILE_BYTES = PageFiles.FILE_BYTES / 4;
 
-    private static final int PIECE_BYTES = 1 << 20;
+    /** Larger copies begin a file of their own, which a full disk can delete. */
+    private static final int SHARED_COPY_BYTES_MAX = 1 << 20;
 
-    /** The file that holds a page, and the size of its frame. */
-    private record Location(long file, int bytes) {}
+    /** A digest, a file, an offset, a length, and whether the page is read on demand. */
+    private static final int PLACE_BYTES = Digest.BYTES + Long.BYTES + 2 * Integer.BYTES + 1;
+
+    private static final int PLACES_PER_FRAME = 1 << 13;
 
     private final Storage storage;
     private final ByteString owner;
-    /** The pages of the newest snapshot. */
-    private Map<Digest, Location> locations = new LinkedHashMap<>();
-    /** The page files of each snapshot. */
-    private final TreeMap<Long, NavigableSet<Long>> uses = new TreeMap<>();
+    private final PageFiles pages;
 
-    private final TreeMap<Long, Long> fileBytes = new TreeMap<>();
-    private long lastFile;
+    /** The page files of each snapshot. */
+    private final TreeMap<Long, Set<Long>> uses = new TreeMap<>();
+
+    private List<Page> newest = List.of();
+
+    /** Later files are too young to be compacted. */
+    private long lastOldFile;
+
+    /** Whether the last snapshot has found no space. The next one then compacts nothing. */
+    private boolean isShortOfSpace;
 
     SnapshotFiles(Storage storage, ByteString owner) {
         this.storage = storage;
         this.owner = owner;
-        NavigableSet<Long> files = LogFiles.numbers(storage, LogFiles.PAGES);
-        this.lastFile = files.isEmpty() ? 0 : files.last();
+        this.pages = new PageFiles(storage);
+        this.lastOldFile = pages.endFile();
+    }
+
+    PageFiles pages() {
+        return pages;
     }
 
     static String name(long sequence) {
@@ -67,24 +82,15 @@ final class SnapshotFiles {
         return LogFiles.numbers(storage, LogFiles.SNAPSHOT);
     }
 
-    /** Forgets a snapshot, and returns the files that no other snapshot needs. */
-    List<String> drop(long sequence) {
-        List<String> files = new ArrayList<>();
-        files.add(name(sequence));
-        NavigableSet<Long> used = uses.remove(sequence);
-        if (used != null) {
-            TreeSet<Long> unused = new TreeSet<>(used);
-            uses.values().forEach(unused::removeAll);
-            unused.forEach(file -> files.add(LogFiles.name(LogFiles.PAGES, file)));
-        }
-        return files;
+    /** Forgets a snapshot, and returns its head. */
+    String drop(long sequence) {
+        uses.remove(sequence);
+        return name(sequence);
     }
 
-    /** The page files that belong to no snapshot. A crash has left them. */
-    List<String> unused() {
-        TreeSet<Long> unused = new TreeSet<>(LogFiles.numbers(storage, LogFiles.PAGES));
-        uses.values().forEach(unused::removeAll);
-        return unused.stream().map(file -> LogFiles.name(LogFiles.PAGES, file)).toList();
+    /** Returns the page files that no snapshot names, and that hold none of these pages. Each is returned once. */
+    List<String> collect(Consumer<Consumer<Page>> inUse) {
+        return pages.collect(inUse.andThen(newest::forEach), ImmutableSet.copyOf(Iterables.concat(uses.values())));
     }
 
     /** Begins to write a snapshot. The one before must be finished or abandoned. */
@@ -94,35 +100,16 @@ final class SnapshotFiles {
 
     /** One snapshot that is being written, slice by slice. Its head comes last, so a crash leaves only unused pages. */
     final class Writing {
+        private final Recovered.Snapshot snapshot;
         private final ArrayDeque<Page> unwritten = new ArrayDeque<>();
 
-        /** Pages that older files hold. */
-        private final List<Page> shared = new ArrayList<>();
+        /** The old places of the pages that it copies. */
+        private final Map<Digest, PageFiles.Location> moved = new LinkedHashMap<>();
 
-        private final Recovered.Snapshot snapshot;
-        private final LinkedHashMap<Digest, Location> written;
-
-        /** The bytes that this snapshot needs of each older file. */
-        private final TreeMap<Long, Long> needed = new TreeMap<>();
-
-        private final TreeMap<Long, Long> newFiles = new TreeMap<>();
-        private Chain chain = Chain.START;
-        private String openFile = "";
+        private boolean hasCompacted = isShortOfSpace;
 
         Writing(Recovered.Snapshot snapshot) {
             this.snapshot = snapshot;
-            this.written = Maps.newLinkedHashMapWithExpectedSize(
-                    snapshot.state().pages().size());
-            for (Page page : new LinkedHashSet<>(snapshot.state().pages())) {
-                Location location = locations.get(page.digest());
-                if (location == null) {
-                    unwritten.add(page);
-                } else {
-                    written.put(page.digest(), location);
-                    shared.add(page);
-                    needed.merge(location.file(), (long) location.bytes(), Long::sum);
-                }
-            }
         }
 
         Recovered.Snapshot snapshot() {
@@ -130,180 +117,177 @@ final class SnapshotFiles {
         }
 
         /**
-         * Writes about this many bytes. The result is empty while more is left. If the disk is full, the whole snapshot
-         * is deleted.
+         * Writes about this many bytes. The result is empty while more is left. If the disk is full or has lost a page, the snapshot is
+         * abandoned, and the log is kept for a later one.
          */
         Optional<Storage.Outcome> write(long bytes) {
+            Optional<Storage.Outcome> end;
+            try {
+                end = writeSome(bytes);
+            } catch (ArchiveException e) { // The page files have noted the damage.
+                end = Optional.of(Storage.Outcome.FAILED);
+            }
+            isShortOfSpace = end.equals(Optional.of(Storage.Outcome.NO_SPACE));
+            if (isShortOfSpace) {
+                moved.forEach(pages::moveBack);
+            }
+            return end;
+        }
+
+        private Optional<Storage.Outcome> writeSome(long bytes) {
             long left = bytes;
-            Storage.Outcome outcome = Storage.Outcome.WRITTEN;
-            while (outcome == Storage.Outcome.WRITTEN && hasUnwritten()) {
+            while (hasUnwritten()) {
                 if (left <= 0) {
                     return Optional.empty();
                 }
                 Page page = unwritten.remove();
-                outcome = append(page);
-                left -= Objects.requireNonNull(written.get(page.digest())).bytes();
+                Storage.Outcome outcome = pages.write(page);
+                if (outcome != Storage.Outcome.WRITTEN) {
+                    return Optional.of(outcome);
+                }
+                left -= locate(page).bytes();
             }
-            outcome = outcome == Storage.Outcome.WRITTEN ? writeHead() : outcome;
+            Set<Long> files = neededBytes().keySet();
+            Storage.Outcome outcome = writeHead(files);
             if (outcome == Storage.Outcome.WRITTEN) {
-                finish();
+                uses.put(snapshot.sequence(), files);
+                newest = snapshot.state().pages();
+                lastOldFile = pages.endFile();
             } else {
-                abandon();
+                storage.delete(name(snapshot.sequence()));
             }
             return Optional.of(outcome);
         }
 
-        private void finish() {
-            locations = written;
-            uses.put(snapshot.sequence(), ImmutableSortedSet.copyOf(files()));
-            fileBytes.putAll(newFiles);
-            fileBytes.keySet().retainAll(files());
+        private Stream<Page> distinct() {
+            return snapshot.state().pages().stream().distinct();
         }
 
-        void abandon() {
-            newFiles.keySet().forEach(file -> storage.delete(LogFiles.name(LogFiles.PAGES, file)));
-            storage.delete(name(snapshot.sequence()));
+        private PageFiles.Location locate(Page page) {
+            return Objects.requireNonNull(pages.locate(page.digest()));
         }
 
-        /** The files to compact: half of each is obsolete, or it is no larger than all newer data. */
-        private Set<Long> compacted() {
-            long newer = newFiles.values().stream().mapToLong(bytes -> bytes).sum();
-            TreeSet<Long> compacted = new TreeSet<>();
-            for (Map.Entry<Long, Long> file : needed.descendingMap().entrySet()) {
-                long size = fileBytes.getOrDefault(file.getKey(), 0L);
-                if (file.getValue() < size / 2 || (size < FILE_BYTES && file.getValue() <= newer)) {
-                    compacted.add(file.getKey());
-                }
-                newer += file.getValue();
-            }
-            return compacted;
-        }
-
-        /** The pages of compacted files follow the new pages. */
+        /** The pages of compacted files follow the new ones. Scrubbing may find a page damaged meanwhile, so it looks again. */
         private boolean hasUnwritten() {
-            if (unwritten.isEmpty() && !shared.isEmpty()) {
-                needed.keySet().removeAll(compacted());
-                shared.removeIf(page -> needed.containsKey(
-                        Objects.requireNonNull(locations.get(page.digest())).file()));
-                unwritten.addAll(shared);
-                shared.clear();
+            if (unwritten.isEmpty()) {
+                distinct().filter(page -> pages.locate(page.digest()) == null).forEach(unwritten::add);
+            }
+            if (unwritten.isEmpty() && !hasCompacted) {
+                hasCompacted = true;
+                Set<Long> compacted = compacted();
+                distinct()
+                        .filter(page -> compacted.contains(locate(page).file()))
+                        .forEach(unwritten::add);
+                unwritten.forEach(page -> moved.put(page.digest(), locate(page)));
+                if (moved.values().stream().mapToLong(PageFiles.Location::bytes).sum() > SHARED_COPY_BYTES_MAX) {
+                    pages.endFile();
+                }
             }
             return !unwritten.isEmpty();
         }
 
-        private Storage.Outcome append(Page page) {
-            if (newFiles.isEmpty() || newFiles.lastEntry().getValue() >= FILE_BYTES) {
-                lastFile++;
-                openFile = LogFiles.name(LogFiles.PAGES, lastFile);
-                newFiles.put(lastFile, 0L);
-                chain = Chain.START;
+        /** The bytes that this snapshot needs of each file. */
+        private NavigableMap<Long, Long> neededBytes() {
+            TreeMap<Long, Long> needed = new TreeMap<>();
+            distinct().map(this::locate).forEach(at -> needed.merge(at.file(), (long) at.bytes(), Long::sum));
+            return needed;
+        }
+
+        private Set<Long> compacted() {
+            long newer = 0;
+            TreeSet<Long> compacted = new TreeSet<>();
+            for (Map.Entry<Long, Long> file : neededBytes().descendingMap().entrySet()) {
+                long size = pages.sizeOf(file.getKey());
+                if (file.getValue() < size / 3 || (size < SMALL_FILE_BYTES && file.getValue() <= newer)) {
+                    compacted.add(file.getKey());
+                }
+                newer += file.getValue();
             }
-            Frame frame = chain.next(FrameKind.PIECE, page.bytes());
-            chain = Chain.endingIn(frame);
-            newFiles.merge(lastFile, (long) frame.bytes(), Long::sum);
-            written.put(page.digest(), new Location(lastFile, frame.bytes()));
-            return storage.append(openFile, frame.encode(Frame.OPENING));
+            return compacted.headSet(lastOldFile, true);
         }
 
-        Set<Long> files() {
-            TreeSet<Long> files = new TreeSet<>(needed.navigableKeySet());
-            files.addAll(newFiles.keySet());
-            return files;
-        }
-
-        private Storage.Outcome writeHead() {
-            List<Page> pages = snapshot.state().pages();
+        private Storage.Outcome writeHead(Set<Long> files) {
             String file = name(snapshot.sequence());
             storage.delete(file);
             SnapshotProto header = SnapshotProto.newBuilder()
                     .setOwner(owner)
                     .setCheckpoint(MessageCodec.encode(snapshot.checkpoint()))
                     .setSummary(snapshot.state().summary())
-                    .setPages(pages.size())
-                    .addAllFiles(files())
+                    .setPages(snapshot.state().pages().size())
+                    .addAllFiles(files)
                     .build();
             Frame frame = Chain.START.next(FrameKind.SNAPSHOT, header.toByteString());
             Storage.Outcome outcome = storage.append(file, frame.encode(Frame.OPENING));
-            int each = PIECE_BYTES / Digest.BYTES;
-            for (int from = 0; from < pages.size() && outcome == Storage.Outcome.WRITTEN; from += each) {
-                byte[] digests = new byte[Math.min(each, pages.size() - from) * Digest.BYTES];
-                for (int at = 0; at < digests.length; at += Digest.BYTES) {
-                    pages.get(from + at / Digest.BYTES).digest().bytes().copyTo(digests, at);
+            for (List<Page> some : Lists.partition(snapshot.state().pages(), PLACES_PER_FRAME)) {
+                if (outcome == Storage.Outcome.WRITTEN) {
+                    frame = Chain.endingIn(frame).next(FrameKind.PIECE, places(some));
+                    outcome = storage.append(file, frame.encode(Frame.OPENING));
                 }
-                frame = Chain.endingIn(frame).next(FrameKind.PIECE, UnsafeByteOperations.unsafeWrap(digests));
-                outcome = storage.append(file, frame.encode(Frame.OPENING));
             }
             return outcome;
         }
+
+        private ByteString places(List<Page> some) {
+            ByteBuffer places = ByteBuffer.allocate(some.size() * PLACE_BYTES);
+            for (Page page : some) {
+                PageFiles.Location at = locate(page);
+                page.digest().bytes().copyTo(places);
+                places.putLong(at.file()).putInt(at.offset()).putInt(at.bytes()).put((byte)
+                        (page.isReadOnDemand() ? 1 : 0));
+            }
+            return UnsafeByteOperations.unsafeWrap(places.array());
+        }
     }
 
-    /** The newest snapshot that is intact. */
-    Optional<Recovered.Snapshot> readNewest() {
-        Optional<Recovered.Snapshot> newest = Optional.empty();
+    /**
+     * The snapshot to start from: the newest intact one that the log continues. Snapshots share most pages of their maps. If
+     * none is intact and the log does not reach back to the genesis, it is the one that has lost the fewest of those.
+     */
+    Optional<Recovered.Snapshot> readBest(Recovered.Cut cut) {
+        Optional<Recovered.Snapshot> best = Optional.empty();
         for (long sequence : sequences().descendingSet()) {
-            List<Frame> head = frames(name(sequence));
-            Optional<SnapshotProto> header = ownHeader(head);
-            if (header.isPresent() && newest.isEmpty()) {
-                newest = read(sequence, header.get(), head);
-            }
-            if (newest.isPresent() && header.isPresent()) {
-                uses.put(sequence, new TreeSet<>(header.get().getFilesList()));
+            int lostMax = best.map(known -> known.lostPages().size() - 1)
+                    .orElse(cut.equals(Recovered.Cut.NONE) ? 0 : Integer.MAX_VALUE);
+            if (lostMax >= 0 && (best.isEmpty() || sequence >= cut.sequence())) {
+                Optional<Recovered.Snapshot> found =
+                        read(sequence).filter(each -> each.lostPages().size() <= lostMax);
+                best = found.isPresent() ? found : best;
             }
         }
-        return newest;
+        best.ifPresent(chosen -> {
+            newest = chosen.state().pages();
+            sequences()
+                    .headSet(chosen.sequence(), true)
+                    .forEach(sequence -> header(storage, sequence)
+                            .ifPresent(header -> uses.put(sequence, new TreeSet<>(header.getFilesList()))));
+        });
+        return best;
     }
 
-    /** One snapshot, if it is intact. */
+    /** One snapshot, unless it has lost its head or a page that is needed to restore it. Its pages stay on the disk. */
     Optional<Recovered.Snapshot> read(long sequence) {
         List<Frame> head = frames(name(sequence));
         return ownHeader(head).flatMap(header -> read(sequence, header, head));
     }
 
     private Optional<Recovered.Snapshot> read(long sequence, SnapshotProto header, List<Frame> head) {
-        Pages found = new Pages(); // Only its own files count: those of a newer, torn snapshot will be deleted.
-        Optional<Certificate> checkpoint = MessageCodec.decodeCertificate(header.getCheckpoint())
-                .filter(certificate -> certificate.sequence() == sequence);
-        header.getFilesList().forEach(found::read);
-        List<Page> pages = new ArrayList<>();
-        LinkedHashMap<Digest, Location> known = new LinkedHashMap<>();
+        List<Page> found = new ArrayList<>();
         for (Frame piece : head.subList(1, head.size())) {
-            for (int at = 0; at + Digest.BYTES <= piece.payload().size(); at += Digest.BYTES) {
-                Digest digest = new Digest(piece.payload().substring(at, at + Digest.BYTES));
-                Page page = found.pages.get(digest);
-                if (page == null) {
+            ByteBuffer places = piece.payload().asReadOnlyByteBuffer();
+            while (places.remaining() >= PLACE_BYTES) {
+                Digest digest = new Digest(ByteString.copyFrom(places, Digest.BYTES));
+                PageFiles.Location at = new PageFiles.Location(places.getLong(), places.getInt(), places.getInt());
+                boolean isReadOnDemand = places.get() != 0;
+                Page page = pages.find(digest, at, isReadOnDemand);
+                if (!isReadOnDemand && page.isLost()) {
                     return Optional.empty();
                 }
-                pages.add(page);
-                known.put(digest, Objects.requireNonNull(found.locations.get(digest)));
+                found.add(page);
             }
         }
-        if (checkpoint.isEmpty() || pages.size() != header.getPages()) {
-            return Optional.empty();
-        }
-        locations = known;
-        header.getFilesList().forEach(file -> fileBytes.put(file, found.files.getOrDefault(file, 0L)));
-        return Optional.of(new Recovered.Snapshot(checkpoint.get(), new StateImage(header.getSummary(), pages)));
-    }
-
-    /** The contents of page files. Each file is read once. */
-    private final class Pages {
-        private final LinkedHashMap<Digest, Page> pages = new LinkedHashMap<>();
-        private final LinkedHashMap<Digest, Location> locations = new LinkedHashMap<>();
-        private final TreeMap<Long, Long> files = new TreeMap<>();
-
-        void read(long file) {
-            if (files.containsKey(file)) {
-                return;
-            }
-            long bytes = 0;
-            for (Frame frame : frames(LogFiles.name(LogFiles.PAGES, file))) {
-                Page page = Page.of(frame.payload());
-                pages.put(page.digest(), page);
-                locations.put(page.digest(), new Location(file, frame.bytes()));
-                bytes += frame.bytes();
-            }
-            files.put(file, bytes);
-        }
+        return MessageCodec.decodeCertificate(header.getCheckpoint())
+                .filter(checkpoint -> checkpoint.sequence() == sequence && found.size() == header.getPages())
+                .map(checkpoint -> new Recovered.Snapshot(checkpoint, new StateImage(header.getSummary(), found)));
     }
 
     private Optional<SnapshotProto> ownHeader(List<Frame> head) {

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.log;
 
 import com.google.protobuf.ByteString;
 import java.util.SortedSet;
+import org.kingcobra.bft.state.ArchiveStore;
 
 /**
  * The files of a replica's log and snapshots, which grow only at their end. A write is durable only after a later sync
@@ -35,6 +36,11 @@ public interface Storage {
 
     /** The whole file as the device returns it, which may be corrupt. It is empty if the file is missing. */
     ByteString read(String file);
+
+    /** At most {@code length} bytes of one append to a page file, written or still queued. Fewer if it ends earlier, and none if it is missing. */
+    default byte[] read(String file, int offset, int length) {
+        return ArchiveStore.slice(read(file), offset, length).toByteArray();
+    }
 
     /**
      * Writes a whole archive file, or nothing of it. It is on disk before anything that is written later. Archive files are

@@ -206,7 +206,8 @@ public final class BackupProvider implements Backups.Provider {
                 rules.rememberedBytesMax(),
                 stored.group().rules().pageBytes(),
                 rules.batchEnvelopesMax(),
-                rules.envelopeBytesMax());
+                rules.envelopeBytesMax(),
+                rules.storedMebibytesMax());
     }
 
     private static GroupRecord mounting(GroupRecord group, List<Mount> mounts) {

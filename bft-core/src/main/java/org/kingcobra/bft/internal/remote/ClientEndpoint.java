@@ -318,7 +318,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                         .map(Digest::new),
                 report.getForeignPeersList(),
                 report.getDamagedFiles(),
-                report.getServicesList().stream().map(LinkCodec::service).toList());
+                report.getServicesList().stream().map(LinkCodec::service).toList(),
+                LinkCodec.storage(report));
         return new MemberStatus(
                 replicaId,
                 holder.key(),

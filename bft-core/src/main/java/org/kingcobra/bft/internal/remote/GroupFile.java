@@ -101,7 +101,8 @@ final class GroupFile {
                 number(limits.text("rememberedBytesMax")),
                 number(limits.text("pageBytes")),
                 number(limits.text("batchEnvelopesMax")),
-                number(limits.text("envelopeBytesMax")));
+                number(limits.text("envelopeBytesMax")),
+                number(limits.text("storedMebibytesMax")));
         GroupConfig config = new GroupConfig(
                 genesis,
                 chain(genesis, all),
@@ -174,6 +175,7 @@ final class GroupFile {
         rules.put("pageBytes", config.rules().pageBytes());
         rules.put("batchEnvelopesMax", config.rules().batchEnvelopesMax());
         rules.put("envelopeBytesMax", config.rules().envelopeBytesMax());
+        rules.put("storedMebibytesMax", config.rules().storedMebibytesMax());
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("group", hex(config.genesis().groupId().bytes()));
         config.history().ifPresent(history -> all.put("history", history.toString()));

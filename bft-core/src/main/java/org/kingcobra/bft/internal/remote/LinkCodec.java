@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ServiceStatus;
@@ -33,6 +35,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Usage;
 
 /** The payloads of link.proto. A decoder throws {@link InvalidProtocolBufferException} for any bytes that are malformed. */
 public final class LinkCodec {
@@ -206,5 +209,13 @@ public final class LinkCodec {
                 service.getVersionInForce(),
                 service.getSince(),
                 service.getAwaitedVotersList());
+    }
+
+    static SortedMap<String, Usage> storage(LinkReport report) {
+        SortedMap<String, Usage> storage = new TreeMap<>();
+        report.getStoresList()
+                .forEach(store ->
+                        storage.put(store.getName(), new Usage(store.getUsedBytes(), store.getCapacityBytes())));
+        return storage;
     }
 }

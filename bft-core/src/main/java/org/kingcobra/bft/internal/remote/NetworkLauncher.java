@@ -47,7 +47,7 @@ public final class NetworkLauncher implements Replicas.Networking {
         checkArgument(heapBytes >= HEAP_BYTES_MIN, "expected a heap of at least %s MiB", HEAP_BYTES_MIN >> 20);
         int envelopeBytes = (int) Math.min(Limits.ENVELOPE_BYTES_MAX, heapBytes / ENVELOPES_PER_HEAP);
         return ReplicaSetup.rulesForHeap(
-                heapBytes, heapBytes, EngineSettings.DEFAULT.batchEnvelopesMax(), envelopeBytes);
+                heapBytes, heapBytes, EngineSettings.DEFAULT.batchEnvelopesMax(), envelopeBytes, /* isOnDisk= */ true);
     }
 
     @Override

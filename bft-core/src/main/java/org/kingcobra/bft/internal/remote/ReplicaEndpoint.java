@@ -385,7 +385,16 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 .setLeader(-1)
                 .setLinkedPeers(transport.linkedReplicas().size());
         ClientId asker = connection.key();
-        if (connection.hello().getLane() == Lane.MONITOR_LANE && (health == Health.BUSY || health == Health.STUCK)) {
+        boolean isMonitor = connection.hello().getLane() == Lane.MONITOR_LANE;
+        if (isMonitor) {
+            replica.monitor()
+                    .storage()
+                    .forEach((name, usage) -> report.addStoresBuilder()
+                            .setName(name)
+                            .setUsedBytes(usage.bytes())
+                            .setCapacityBytes(usage.capacityBytes()));
+        }
+        if (isMonitor && (health == Health.BUSY || health == Health.STUCK)) {
             ReplicaMonitor.ChainHead last = replica.monitor().lastHead();
             connection.send(
                     FrameKind.REPORT,

@@ -14,6 +14,9 @@ final class CheckpointSchedule {
     /** A checkpoint is due when the log has grown by the size of the state divided by this number. */
     private static final int STATE_PARTS = 2;
 
+    /** A restart writes the pages since the last checkpoint again, which takes some seconds for this many pages. */
+    private static final int FLUSHED_PAGES_MAX = 1 << 13;
+
     private final OrderSettings settings;
     private final int pageBytes;
 
@@ -21,6 +24,7 @@ final class CheckpointSchedule {
     private long lastBatches;
     private long dueBytes;
     private long loggedBytes;
+    private long flushBytesLeft;
 
     /** Begins at the genesis, which has no pages. So the first checkpoint is never deferred. */
     CheckpointSchedule(OrderSettings settings, int pageBytes) {
@@ -34,6 +38,11 @@ final class CheckpointSchedule {
         loggedBytes += batchBytes + OrderSettings.BATCH_OVERHEAD_BYTES;
     }
 
+    /** Counts the pages that a batch has written. Only a checkpoint frees those that they replace. */
+    void flushed(long bytes) {
+        flushBytesLeft -= bytes;
+    }
+
     /**
      * Whether a checkpoint follows the batch that was logged last.
      *
@@ -42,7 +51,9 @@ final class CheckpointSchedule {
      */
     boolean isDue(long sequence, LongSupplier changedAt) {
         return settings.mayCheckpointAt(sequence)
-                && (loggedBytes >= dueBytes || sequence - changedAt.getAsLong() < 2L * settings.checkpointInterval());
+                && (loggedBytes >= dueBytes
+                        || flushBytesLeft < 0
+                        || sequence - changedAt.getAsLong() < 2L * settings.checkpointInterval());
     }
 
     /** The replica has taken a checkpoint with this number of pages. */
@@ -55,6 +66,7 @@ final class CheckpointSchedule {
     void restored(long sequence, int pages) {
         lastSequence = sequence;
         loggedBytes = 0;
+        flushBytesLeft = (long) Math.min(FLUSHED_PAGES_MAX, pages / STATE_PARTS) * pageBytes;
         dueBytes = Math.min(settings.deferralBytesMax(), (long) pages * pageBytes / STATE_PARTS);
     }
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.Recovered;
@@ -40,13 +40,10 @@ final class CheckpointStates {
         return frozen.size() + reached.size();
     }
 
-    /** The memory that these states and the other pages take beside the current state. Each page counts once. */
-    long copiedBytes(Stream<Page> others) {
-        TreeMap<Digest, Long> copies = new TreeMap<>();
-        Stream.concat(others, reached.values().stream().flatMap(known -> known.state().pages().stream()))
-                .filter(page -> page.copiedBytes() > 0)
-                .forEach(page -> copies.put(page.digest(), page.copiedBytes()));
-        return copies.values().stream().mapToLong(bytes -> bytes).sum();
+    /** Passes on the pages that the disk must keep for these states. */
+    void forEachPage(Consumer<Page> action) {
+        frozen.values().forEach(state -> state.forEachStoredPage(action));
+        reached.values().forEach(known -> known.state().pages().forEach(action));
     }
 
     /**
@@ -114,6 +111,7 @@ final class CheckpointStates {
     /** Restores a certified state into a fresh executor, which takes over the archive files of the previous one. */
     static BatchExecutor restored(Snapshot state, BatchExecutor fresh, BatchExecutor before) {
         fresh.archive().keepIn(before.archive().store());
+        fresh.archive().keepPagesIn(before.archive().pages());
         try {
             fresh.restore(state.state());
             return fresh;

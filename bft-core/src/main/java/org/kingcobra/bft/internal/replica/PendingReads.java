@@ -103,7 +103,7 @@ public final class PendingReads {
             return answer(request);
         } catch (ArchiveException e) {
             if (!executor.get().archive().hasLost()) {
-                throw e; // The device has failed.
+                throw e; // The device has failed, or the replica must start again for a lost page.
             }
             return false;
         }
@@ -115,7 +115,7 @@ public final class PendingReads {
                 stepsLeft <= 0 || state.sequence() < request.minimum() ? Optional.empty() : mark.get();
         current.ifPresent(at -> {
             check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
-            boolean isPermitted = state.permits(request.client());
+            boolean isPermitted = state.archive().guard(() -> state.permits(request.client()));
             Reply reply = isPermitted
                     ? state.read(request.query().service(), request.query().payload())
                     : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.log.PageFiles;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.Admission;
@@ -36,6 +38,8 @@ import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.Page;
 
 /**
  * One replica. It joins ordering, execution, checkpoints, state transfer and the log. Events come in through its
@@ -56,7 +60,7 @@ public final class ReplicaNode {
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
 
-    /** Decisions that wait for archive files. */
+    /** Decisions that wait for lost pages or archive files, or for space on the disk. */
     private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -79,6 +83,9 @@ public final class ReplicaNode {
     /** The log's position when this incarnation became a member; empty while it is none. */
     private OptionalLong joinedAt = OptionalLong.empty();
 
+    /** The snapshot from the disk, until {@link #start}. */
+    private Optional<Snapshot> booted;
+
     private BatchExecutor executor;
     private long nextTransferMicros = Long.MIN_VALUE;
     private boolean isSyncing;
@@ -99,6 +106,9 @@ public final class ReplicaNode {
 
         log.map(ReplicaLog::archive).ifPresent(executor.archive()::keepIn);
 
+        log.map(ReplicaLog::pages).ifPresent(executor.archive()::keepPagesIn);
+        log.ifPresent(kept -> kept.keepPages(this::forEachPageInUse));
+        booted = boot.snapshot();
         Replica self = config.replica();
         Validation validation = config.validation().apply(() -> executor);
         order = new OrderingReplica(
@@ -135,6 +145,8 @@ public final class ReplicaNode {
         if (!order.takesPart()) {
             performTransfer(transfer.start(nowMicros));
         }
+        booted.ifPresent(own -> performTransfer(transfer.complete(own, nowMicros)));
+        booted = Optional.empty();
         handle(new Event.Tick());
     }
 
@@ -159,7 +171,7 @@ public final class ReplicaNode {
     /** A message of state transfer from an authenticated peer. */
     public void receive(int from, TransferMessage message, long atMicros) {
         nowMicros = clock.at(atMicros);
-        if (!barrier.isStuck()) {
+        if (!barrier.isStuck() && (!(message instanceof TransferMessage.FoundChunk) || hasSpaceForPages())) {
             reconfiguring.receive(from, message, nowMicros);
             performTransfer(transfer.received(from, message, nowMicros));
             run();
@@ -249,6 +261,7 @@ public final class ReplicaNode {
             run();
         } else {
             digestSomePages();
+            log.ifPresent(kept -> kept.pages().scrub(nowMicros));
             performTransfer(transfer.tick(nowMicros));
             handle(new Event.Tick());
         }
@@ -313,12 +326,34 @@ public final class ReplicaNode {
                 order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.snapshots());
     }
 
+    /** After an {@link ArchiveException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
+    public boolean needsRestart() {
+        return executor.archive().hasLost()
+                || log.filter(kept -> kept.pages().hasFoundDamage()).isPresent();
+    }
+
     /**
-     * The memory for pages of old checkpoints that have changed since, in bytes. This inspects every page, so call it
-     * seldom.
+     * On a lost page that commands read: end this run. The next one writes a young page anew from the log, and fetches an old one.
+     * Any other page belongs only to snapshots, which the next ones replace.
      */
-    public long copiedBytes() {
-        return checkpoints.copiedBytes(transfer.donatedPages());
+    private void onDamage(PageFiles.Damage damage) {
+        executor.forEachStoredPage(page -> {
+            if (page.equals(damage.page())) {
+                throw damage.cause();
+            }
+        });
+        io.damaged("replaces a snapshot at its next checkpoint, because "
+                + damage.cause().getMessage());
+    }
+
+    private boolean hasSpaceForPages() {
+        return log.isEmpty() || log.get().takesPages();
+    }
+
+    private void forEachPageInUse(Consumer<Page> action) {
+        executor.forEachStoredPage(action);
+        checkpoints.forEachPage(action);
+        transfer.forEachPage(action);
     }
 
     /** The newest certificate here that holds a signature of this peer, for the peer's {@link #hasForgotten}. */
@@ -440,6 +475,7 @@ public final class ReplicaNode {
     }
 
     private void run() {
+        log.ifPresent(kept -> kept.pages().takeDamages().forEach(this::onDamage));
         order.freshness().at(clock.shellMicros());
         if (!linkChanges.isEmpty() && !barrier.isStuck()) {
             events.addAll(linkChanges.values());
@@ -543,7 +579,7 @@ public final class ReplicaNode {
     }
 
     private void executeDeferred() {
-        while (!deferred.isEmpty() && transfer.hasArchive()) {
+        while (!deferred.isEmpty() && transfer.hasArchive() && hasSpaceForPages()) {
             execute(deferred.remove());
         }
     }
@@ -580,6 +616,7 @@ public final class ReplicaNode {
      */
     private Execution apply(DecidedBatch batch) {
         Execution execution = executor.apply(batch);
+        schedule.flushed(executor.flushedBytes());
         if (schedule.isDue(batch.sequence(), executor::changedAt)) {
             schedule.taken(batch.sequence(), checkpoints.freeze(executor));
         } else if (config.order().mayCheckpointAt(batch.sequence())) {

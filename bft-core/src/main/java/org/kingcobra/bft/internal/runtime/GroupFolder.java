@@ -191,7 +191,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                     number.applyAsInt("rememberedBytesMax"),
                     number.applyAsInt("pageBytes"),
                     number.applyAsInt("batchEnvelopesMax"),
-                    number.applyAsInt("envelopeBytesMax"));
+                    number.applyAsInt("envelopeBytesMax"),
+                    number.applyAsInt("storedMebibytesMax"));
             checkArgument(text.equals(rulesText(rules)), "its digest differs");
 
             return rules;
@@ -212,7 +213,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                 "rememberedBytesMax " + rules.rememberedBytesMax(),
                 "pageBytes " + rules.pageBytes(),
                 "batchEnvelopesMax " + rules.batchEnvelopesMax(),
-                "envelopeBytesMax " + rules.envelopeBytesMax());
+                "envelopeBytesMax " + rules.envelopeBytesMax(),
+                "storedMebibytesMax " + rules.storedMebibytesMax());
         return text + "\ndigest " + Digest.of(ByteString.copyFromUtf8(text)) + "\n";
     }
 

@@ -30,6 +30,7 @@ import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.state.ArchiveStore;
 
 /**
@@ -123,6 +124,12 @@ public final class ReplicaDisk {
         } catch (IOException e) {
             throw new GroupStartException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** How full the folder's file system is; empty without a folder. */
+    Optional<Usage> usage() {
+        return folder.map(Path::toFile)
+                .map(own -> new Usage(own.getTotalSpace() - own.getUsableSpace(), own.getTotalSpace()));
     }
 
     /** As {@link FileStorage#sync}; in memory there is nothing to wait for. */

@@ -1,11 +1,15 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Sets;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +29,8 @@ import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.state.StorageBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +69,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile Health health = Health.STARTING;
     private volatile long sampledMicros = NEVER;
     private volatile StateTime time = StateTime.NONE;
+    private volatile SortedMap<String, Usage> storage = ImmutableSortedMap.of();
     private volatile long readingMicros;
     private volatile int executingEnvelopes;
     private volatile boolean isClockWithheld;
@@ -156,6 +163,20 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     void reached(StateTime newer) {
         time = newer;
+    }
+
+    void stored(StorageBudget budget, Optional<Usage> disk) {
+        SortedMap<String, Usage> now = budget.usage();
+        now.put(ALL_SERVICES, new Usage(budget.usedBytes(), budget.bytesMax()));
+        disk.ifPresent(usage -> now.put(FILE_SYSTEM, usage));
+        Set<String> added = Sets.difference(now.keySet(), storage.keySet());
+        storage = ImmutableSortedMap.copyOfSorted(now);
+        listeners.forEach(listener -> added.forEach(listener::storeKnown));
+    }
+
+    @Override
+    public SortedMap<String, Usage> storage() {
+        return storage;
     }
 
     StateTime stateTime() {
@@ -500,6 +521,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     @Override
     public void listen(MetricsListener listener) {
         listeners.add(listener);
+        storage.keySet().forEach(listener::storeKnown);
         progressByReplica.keySet().stream().filter(peer -> peer != replicaId).forEach(listener::peerKnown);
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.common.primitives.Ints;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -20,14 +21,12 @@ import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 /**
  * The settings and resources of one replica, which outlast its restarts. Both kinds of group derive them here, from the group's
  * rules and the {@link EngineSettings}.
- *
- * @param inboxBytes the capacity of each queue of the {@link Inbox}
  */
 public record ReplicaSetup(
         GroupRecord group,
         List<Mount> mounts,
         OrderSettings order,
-        long inboxBytes,
+        HeapShares heap,
         ReplicaDisk disk,
         SignatureCheck signatures) {
     /** A checkpoint digests every page that changed, which under random writes is the whole state. */
@@ -47,7 +46,7 @@ public record ReplicaSetup(
                 group,
                 mounts,
                 orderSettings(group.rules(), settings),
-                heap.verified(),
+                heap,
                 new ReplicaDisk(folder, settings.formatVersion()),
                 signatures);
     }
@@ -104,7 +103,11 @@ public record ReplicaSetup(
         int copies = options.folder().isPresent() ? replicas : 1;
         EngineSettings settings = options.settings();
         return rulesForHeap(
-                heapBytes / replicas, heapBytes / copies, settings.batchEnvelopesMax(), settings.envelopeBytesMax());
+                heapBytes / replicas,
+                heapBytes / copies,
+                settings.batchEnvelopesMax(),
+                settings.envelopeBytesMax(),
+                options.folder().isPresent());
     }
 
     /**
@@ -114,11 +117,11 @@ public record ReplicaSetup(
      * @param batchHeapBytes the heap for one copy of the batches, which replicas in one JVM may share
      */
     public static GroupConfig.Rules rulesForHeap(
-            long replicaHeapBytes, long batchHeapBytes, int batchEnvelopesMax, int envelopeBytesMax) {
+            long replicaHeapBytes, long batchHeapBytes, int batchEnvelopesMax, int envelopeBytesMax, boolean isOnDisk) {
         int window = OrderSettings.DEFAULT.window();
         long batches = batchHeapBytes / KEPT_BATCHES_SHARE / envelopeBytesMax;
         int checkpointInterval = (int) Math.max(window, Math.min(CHECKPOINT_INTERVAL_MAX, (batches - window) / 2));
-        ExecutionLimits limits = new ExecutionLimits(window, checkpointInterval).withinHeap(replicaHeapBytes);
+        ExecutionLimits limits = new ExecutionLimits(window, checkpointInterval).withinHeap(replicaHeapBytes, isOnDisk);
         return new GroupConfig.Rules(
                 window,
                 checkpointInterval,
@@ -126,7 +129,17 @@ public record ReplicaSetup(
                 Math.toIntExact(limits.rememberedBytesMax()),
                 limits.pageBytes(),
                 batchEnvelopesMax,
-                envelopeBytesMax);
+                envelopeBytesMax,
+                Ints.saturatedCast(Math.max(1, limits.storedBytesMax() >> 20)));
+    }
+
+    /** The capacity of each queue of the {@link Inbox}. */
+    long inboxBytes() {
+        return heap.verified();
+    }
+
+    HeapCheck heapCheck() {
+        return new HeapCheck(heap, limits());
     }
 
     ExecutionLimits limits() {
@@ -134,6 +147,6 @@ public record ReplicaSetup(
     }
 
     ReplicaSetup withMounts(List<Mount> newMounts) {
-        return new ReplicaSetup(group, newMounts, order, inboxBytes, disk, signatures);
+        return new ReplicaSetup(group, newMounts, order, heap, disk, signatures);
     }
 }

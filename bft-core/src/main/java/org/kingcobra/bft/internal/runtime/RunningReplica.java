@@ -93,6 +93,7 @@ public final class RunningReplica implements ReplicaHandle {
     /** A leader proposes after this many inputs, even if more are waiting. */
     private static final int INPUTS_PER_PROPOSAL = 256;
 
+    private static final long STORAGE_SAMPLE_MICROS = 500_000;
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
     private static final long ORIGIN_NANOS = System.nanoTime();
 
@@ -124,6 +125,10 @@ public final class RunningReplica implements ReplicaHandle {
         this.links = links;
         this.network = network;
         this.replies = new ReplySender(self, links);
+        setup.heapCheck().refusal(0).ifPresent(reason -> {
+            throw new GroupStartException("replica " + self.replicaId() + " does not start: " + reason);
+        });
+        setup.heapCheck().warning().ifPresent(text -> LOG.warn("replica {}: {}", self.replicaId(), text));
         this.monitor = new ReplicaMonitor(replicaId, RunningReplica::nowMicros);
         this.peerLog = new PeerLog(monitor);
         this.failures = new FailureLog(genesis.groupId(), replicaId, FailureLog.LOG);
@@ -435,6 +440,7 @@ public final class RunningReplica implements ReplicaHandle {
 
         private ReplicaNode node;
         private Map<Integer, ClientId> peerKeys = Map.of();
+        private long storageSampleMicros;
         private boolean isHandingOver;
         private TimeFreshness.@Nullable Sample takenSample;
         private long describedConfiguration = -1;
@@ -525,6 +531,7 @@ public final class RunningReplica implements ReplicaHandle {
         public void run() {
             try {
                 checkAnnouncement();
+                checkHeap();
                 step(() -> node.start(nowMicros()));
 
                 while (isAlive) {
@@ -568,6 +575,20 @@ public final class RunningReplica implements ReplicaHandle {
                                 + config.order().batchBytesMax()
                                 + ": raise envelopeBytesMax for a new group, or use fewer collections",
                         /* lacksVersion= */ false);
+            }
+        }
+
+        private void checkHeap() {
+            setup.heapCheck().refusal(node.host().storage().usedBytes()).ifPresent(reason -> {
+                throw new UnfitServicesException(reason + ". Its files are kept", /* lacksVersion= */ false);
+            });
+        }
+
+        private void sampleStorage() {
+            if (nowMicros() >= storageSampleMicros) {
+                storageSampleMicros = nowMicros() + STORAGE_SAMPLE_MICROS;
+                checkHeap();
+                monitor.stored(node.host().storage(), disk.usage());
             }
         }
 
@@ -633,12 +654,12 @@ public final class RunningReplica implements ReplicaHandle {
             }
         }
 
-        /** A batch has met a lost archive file and is half executed. The replica starts from its disk, and fetches the file first. */
+        /** A page or an archive file is lost, and a batch may be half executed. The replica starts from its disk, and mends that first. */
         private void reboot(ArchiveException cause) {
-            if (!node.host().archive().hasLost()) {
+            if (!node.needsRestart()) {
                 throw cause; // The device has failed, so another start would fail too.
             }
-            LOG.warn("replica {} starts again from its log: {}", replicaId, cause.getMessage());
+            damaged("starts again from its log: " + cause.getMessage());
             node.stop();
             Boot start = disk.start(config);
             start.repairs().forEach(this::damaged);
@@ -665,6 +686,7 @@ public final class RunningReplica implements ReplicaHandle {
                     node.settle(nowMicros());
                     logFailures(node.host().takeFailures());
                     monitor.turned(node, nowMicros());
+                    sampleStorage();
                     replies.router.follow(node.leaderHint());
                 }
                 if (isHandingOver && node.hasHandedOver()) {

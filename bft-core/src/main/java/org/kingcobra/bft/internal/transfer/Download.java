@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.PageStore;
 import org.kingcobra.bft.state.StateImage;
 
 /**
@@ -49,6 +50,7 @@ final class Download {
     private final long usualMicros;
     private final long timeoutMicros;
     private final TreeMap<Digest, Page> verified;
+    private final PageStore store;
     /** The open requests: the time of each, by chunk and donor. */
     private final TreeBasedTable<Integer, Integer, Long> inFlight = TreeBasedTable.create();
 
@@ -100,6 +102,7 @@ final class Download {
         this.usualMicros = settings.answerMicros();
         this.timeoutMicros = settings.answerMicros() << peers.doublings();
         this.verified = verified.byDigest();
+        this.store = verified.store();
         this.effects = effects;
     }
 
@@ -111,8 +114,8 @@ final class Download {
      */
     record Donors(List<Integer> replicaIds, int oneCorrect, int doublings) {}
 
-    /** Verified chunks by their digests. */
-    record Verified(TreeMap<Digest, Page> byDigest) {}
+    /** Verified chunks by their digests, and the store to which each page goes when it arrives. */
+    record Verified(TreeMap<Digest, Page> byDigest, PageStore store) {}
 
     Certificate target() {
         return target;
@@ -339,11 +342,13 @@ final class Download {
             return;
         }
         Digest expected = Objects.requireNonNull(chunks[chunk]);
-        if (Digest.of(answer.bytes()).equals(expected)) {
+        Page page = Page.of(answer.bytes());
+        if (page.digest().equals(expected)) {
             answered(from, chunk);
             missing.remove(expected);
-            verified.put(expected, Page.of(answer.bytes()));
-            if (chunk >= manifest.orElseThrow().pages()) {
+            boolean isIndex = chunk >= manifest.orElseThrow().pages();
+            verified.put(expected, isIndex ? page : store.put(page));
+            if (isIndex) {
                 readAllEqualTo(expected);
             }
         } else if (wasAsked(from, chunk)) {

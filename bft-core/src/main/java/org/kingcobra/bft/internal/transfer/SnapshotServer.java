@@ -11,6 +11,7 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.Page;
 
 /**
@@ -72,7 +73,9 @@ final class SnapshotServer {
     void addChunksTo(Map<Digest, Page> verified) {
         if (!kept.isEmpty()) {
             Snapshot newest = kept.lastEntry().getValue();
-            newest.state().pages().forEach(page -> verified.putIfAbsent(page.digest(), page));
+            newest.state().pages().stream()
+                    .filter(page -> !page.isLost())
+                    .forEach(page -> verified.putIfAbsent(page.digest(), page));
             newest.index().forEach(page -> verified.putIfAbsent(page.digest(), page));
         }
     }
@@ -97,9 +100,18 @@ final class SnapshotServer {
     void askedForChunk(int peer, TransferMessage.AskChunk question, long nowMicros) {
         long sequence = question.sequence();
         int index = question.index();
-        Optional<ByteString> found = askedFor(peer, sequence, nowMicros).flatMap(state -> state.chunk(index));
+        Optional<ByteString> found = askedFor(peer, sequence, nowMicros).flatMap(state -> intactChunk(state, index));
         found.ifPresent(bytes ->
                 sendWithinLimit(peer, new TransferMessage.FoundChunk(sequence, index, bytes), bytes.size(), nowMicros));
+    }
+
+    /** On a lost page: do not reply, so that the peer asks another donor. The store has noted the loss. */
+    private static Optional<ByteString> intactChunk(Snapshot state, int index) {
+        try {
+            return state.chunk(index);
+        } catch (ArchiveException e) {
+            return Optional.empty();
+        }
     }
 
     /** Reading and verifying a file costs time, so the limit applies first. */

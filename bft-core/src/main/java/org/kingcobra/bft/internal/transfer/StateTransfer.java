@@ -1,18 +1,21 @@
 package org.kingcobra.bft.internal.transfer;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.PageStore;
 
 /**
  * One replica's part in serving and fetching states: {@code step(event) -> effects}. The target is the highest
@@ -26,7 +29,12 @@ public final class StateTransfer {
     private List<Integer> peers;
     private final TransferSettings settings;
     private final SnapshotServer server;
-    private final Download.Verified verified = new Download.Verified(new TreeMap<>());
+    private final TreeMap<Digest, Page> verified = new TreeMap<>();
+    private PageStore store = PageStore.ON_HEAP;
+
+    /** The pages of the replica's own state that its disk had lost at the start. */
+    private final ArrayDeque<Page> lost = new ArrayDeque<>();
+
     private List<TransferEffect> effects = new ArrayList<>();
     private Optional<CheckpointPoll> poll = Optional.empty();
     private Optional<Download> download = Optional.empty();
@@ -79,14 +87,35 @@ public final class StateTransfer {
 
     /** The replica has a new state. Its archive is checked, completed, and served to others. */
     public List<TransferEffect> use(Archive archive, long atMicros) {
+        store = archive.pages();
+        lost.clear();
         IntStream others = peers.stream().mapToInt(replicaId -> replicaId);
         repair = Optional.of(new ArchiveRepair(archive, others, settings.answerMicros(), this::emit));
         return tick(atMicros);
     }
 
-    /** Whether all archive files of the state are present, as far as they are checked. */
+    /**
+     * On a start from a snapshot that has lost pages: fetch its state or a later one. A download asks only for the digests that
+     * this replica lacks. It either mends those pages, or replaces the state.
+     */
+    public List<TransferEffect> complete(Snapshot own, long atMicros) {
+        own.state().pages().stream().filter(Page::isLost).forEach(lost::add);
+        if (lost.isEmpty()) {
+            return List.of();
+        }
+        emit(new TransferEffect.Warn(
+                "has lost " + lost.size() + " of its pages, such as " + lost.element()
+                        + ", and executes nothing until it has fetched them from its peers: check its disk. If no peer has them, run 'kingcobra recover' on a backup",
+                /* isDamage= */ true));
+        return need(own.checkpoint(), atMicros);
+    }
+
+    /** Whether all pages and archive files of the state are present, as far as they are checked. */
     public boolean hasArchive() {
-        return repair.isEmpty() || repair.get().isComplete();
+        while (!lost.isEmpty() && !lost.element().isLost()) {
+            lost.remove();
+        }
+        return lost.isEmpty() && (repair.isEmpty() || repair.get().isComplete());
     }
 
     /** Serves the state of a stable checkpoint to peers from now on. */
@@ -105,9 +134,10 @@ public final class StateTransfer {
         return server.size();
     }
 
-    /** The pages of these states. */
-    public Stream<Page> donatedPages() {
-        return server.pages();
+    /** Passes on the pages of these states, and those that a download has fetched. */
+    public void forEachPage(Consumer<Page> action) {
+        server.pages().forEach(action);
+        verified.values().forEach(action);
     }
 
     /** Handles a message from an authenticated peer. */
@@ -242,9 +272,10 @@ public final class StateTransfer {
         if (answers.announcers(target) < size().oneCorrect()) {
             emit(new TransferEffect.Show(target));
         }
-        server.addChunksTo(verified.byDigest());
+        server.addChunksTo(verified);
         Download.Donors donors = new Download.Donors(peers, size().oneCorrect(), doublings);
-        download = Optional.of(new Download(target, donors, settings, verified, this::emit));
+        download =
+                Optional.of(new Download(target, donors, settings, new Download.Verified(verified, store), this::emit));
     }
 
     private boolean isEnough(CheckpointPoll answers) {
@@ -291,7 +322,7 @@ public final class StateTransfer {
     private void finish() {
         poll = Optional.empty();
         download = Optional.empty();
-        verified.byDigest().clear();
+        verified.clear();
         isPollingAgain = false;
         askAgainMicros = Long.MAX_VALUE;
         wantedSequence = 0;

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.typed;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -10,6 +11,8 @@ import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.store.KeyBounds;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.schema.Shape.Case;
@@ -21,11 +24,19 @@ import org.kingcobra.bft.schema.Shape.OptionalOf;
 import org.kingcobra.bft.schema.Shape.Scalar;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
 
-/** Makes the {@link SortKey}s of one type. In a state they have the bytes of their {@link RecordCodec}. */
-public final class KeyCodec<K> implements Codec<SortKey<K>> {
+/**
+ * Converts the keys of one type to {@link SortKey}s and back. Their bytes are stored, so a release that adds a field must not
+ * change them. A later field is therefore left out while it is zero, and otherwise follows a marker that keeps the order.
+ */
+public final class KeyCodec<K> {
+    static final int ESCAPE = 0xFF;
+
+    /** Ends a record. A later field at the index n has the marker n if it is below zero, and 255 - n if it is above. */
+    static final int END = 0x80;
+
+    static final int MARKER_MAX = 0xFF;
+
     private final RecordCodec<K> codec;
 
     /**
@@ -41,11 +52,16 @@ public final class KeyCodec<K> implements Codec<SortKey<K>> {
                             && (converted.type() == BigDecimal.class || converted.type() == BigInteger.class)),
                     "the key %s holds a BigDecimal or a BigInteger, which has no order here: use a long",
                     codec.name());
+            checkArgument(
+                    !(part instanceof Struct struct) || struct.fields().size() < END,
+                    "the key %s holds a record with too many fields: use fewer than %s",
+                    codec.name(),
+                    END);
         }
     }
 
     /** The key as a version has it. */
-    public SortKey<K> of(K key, int version) {
+    public SortKey of(K key, int version) {
         if (!(codec.shape() instanceof Struct struct && struct.isBox())) {
             codec.encode(
                     key, version); // The copy of a release that adds a field would refuse an invalid key, so all must.
@@ -53,15 +69,15 @@ public final class KeyCodec<K> implements Codec<SortKey<K>> {
         K kept = codec.copy(key, version);
         Output output = new Output();
         output.value(codec.shape(), kept);
-        return new SortKey<>(output.toArray(), kept);
+        return new SortKey(output.toArray());
     }
 
     /**
-     * The lowest bound of the records whose first fields have these values.
+     * The bounds of the records whose first fields have these values.
      *
      * @throws IllegalArgumentException if the key is no record with such fields
      */
-    public SortKey<K> prefix(List<?> values) {
+    public KeyBounds prefix(List<?> values) {
         List<Field> fields = codec.shape() instanceof Struct struct && !struct.isBox() ? struct.fields() : List.of();
         checkArgument(
                 values.size() <= fields.size(),
@@ -70,9 +86,10 @@ public final class KeyCodec<K> implements Codec<SortKey<K>> {
                 codec.name(),
                 values);
         Output output = new Output();
+        boolean isLeftOut = false;
         for (int i = 0; i < values.size(); i++) {
             try {
-                output.value(fields.get(i).shape(), values.get(i));
+                isLeftOut = !output.field(fields.get(i), values.get(i));
             } catch (ClassCastException e) {
                 throw new IllegalArgumentException(
                         "expected a value of the field " + codec.name() + "."
@@ -81,29 +98,65 @@ public final class KeyCodec<K> implements Codec<SortKey<K>> {
                         e);
             }
         }
-        return new SortKey<>(output.toArray(), null);
+        SortKey written = new SortKey(output.toArray());
+        return isLeftOut
+                ? new KeyBounds(output.with(values.size()), output.with(MARKER_MAX - values.size() + 1))
+                : new KeyBounds(written, written.afterPrefix());
     }
 
-    @Override
-    public ByteString encode(SortKey<K> value) {
-        return codec.encode(value.key());
+    /** The key with which these bytes begin. */
+    @SuppressWarnings("unchecked") // The shape is that of K.
+    public K decode(SortKey key) {
+        return (K) new KeyReader(key).value(codec.shape());
     }
 
-    @Override
-    public SortKey<K> decode(ByteString bytes) throws MalformedStateException {
-        return of(codec.decode(bytes), RecordCodec.NEWEST);
+    /** The second key of a {@link SortKey#followedBy pair} whose first key has this type. */
+    public SortKey second(SortKey pair) {
+        KeyReader reader = new KeyReader(pair);
+        reader.value(codec.shape());
+        return pair.second(reader.position());
+    }
+
+    static boolean isLater(Field field) {
+        return field.since() > 1;
+    }
+
+    static boolean canGrow(Struct struct) {
+        return !struct.isBox() && struct.type().isRecord();
     }
 
     /** No value's bytes begin with those of another value of its type, so fields can simply follow each other. */
     private static final class Output {
         private static final int INITIAL_BYTES = 48;
-        private static final int ESCAPE = 0xFF;
 
         private byte[] bytes = new byte[INITIAL_BYTES];
         private int size;
 
         byte[] toArray() {
             return Arrays.copyOf(bytes, size);
+        }
+
+        SortKey with(int marker) {
+            byte[] longer = Arrays.copyOf(bytes, size + 1);
+            longer[size] = (byte) marker;
+            return new SortKey(longer);
+        }
+
+        /** Returns whether the field has any bytes. */
+        boolean field(Field field, Object value) {
+            if (!isLater(field)) {
+                value(field.shape(), value);
+                return true;
+            }
+            Output zero = new Output();
+            zero.value(field.shape(), requireNonNull(Shape.zeroOf(field.shape())));
+            int marker = size;
+            add(0);
+            value(field.shape(), value);
+            int order = Arrays.compareUnsigned(bytes, marker + 1, size, zero.bytes, 0, zero.size);
+            bytes[marker] = (byte) (order < 0 ? field.number() - 1 : MARKER_MAX - (field.number() - 1));
+            size = order == 0 ? marker : size;
+            return order != 0;
         }
 
         @SuppressWarnings("EnumOrdinal") // Constants sort as they are declared.
@@ -113,7 +166,10 @@ public final class KeyCodec<K> implements Codec<SortKey<K>> {
             } else if (shape instanceof Struct struct) {
                 Object typed = struct.type().cast(value);
                 for (Field field : struct.fields()) {
-                    value(field.shape(), field.accessor().apply(typed));
+                    field(field, field.accessor().apply(typed));
+                }
+                if (canGrow(struct)) {
+                    add(END);
                 }
             } else if (shape instanceof Converted converted) {
                 if (converted.type() == LocalDate.class) {

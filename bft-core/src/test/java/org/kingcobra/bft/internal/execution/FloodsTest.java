@@ -186,7 +186,7 @@ class FloodsTest {
     /** On a small heap, one envelope of repeats fills the answers of a batch. */
     @Test
     void aKeyThatSeemedCheapAndThenRepeatsLargeResultsDelaysOthersByAFewBatches() {
-        BatchExecutor executor = executor(ExecutionLimits.SEQUENTIAL.withinHeap(64 << 20));
+        BatchExecutor executor = executor(ExecutionLimits.SEQUENTIAL.withinHeap(64 << 20, /* isOnDisk= */ true));
         RequestPool pool = new RequestPool(1_024, 1_024, Limits.ENVELOPE_BYTES_MAX);
         List<RequestedOperation> large = Collections.nCopies(8, typed(new Large()));
         add(pool, MALLORY, envelope(MALLORY, 1, large));

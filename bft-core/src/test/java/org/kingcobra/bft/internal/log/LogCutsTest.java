@@ -265,7 +265,7 @@ class LogCutsTest extends LogScene {
         assertTrue(recover().records().contains(wrote(31)), "the decisions from 30 to 40");
         syncAll();
         storage.setFreeBytes(10_000);
-        ByteString large = ByteString.copyFrom(new byte[10_000]);
+        ByteString large = ByteString.copyFrom(new byte[10_001]);
         assertEquals(
                 Outcome.NO_SPACE,
                 log.checkpoint(new Recovered.Snapshot(snapshot(50).checkpoint(), Entries.state(large))));

@@ -61,7 +61,8 @@ public final class LoopbackGroup implements AutoCloseable {
                 usual.rememberedBytesMax(),
                 usual.pageBytes(),
                 usual.batchEnvelopesMax(),
-                usual.envelopeBytesMax());
+                usual.envelopeBytesMax(),
+                usual.storedMebibytesMax());
         SortedMap<Integer, Address> addresses = new TreeMap<>();
         IntStream.range(0, n).forEach(replicaId -> addresses.put(replicaId, FreeAddresses.next()));
         Genesis genesis = new Genesis(

@@ -49,7 +49,7 @@ class StoredFilesTest {
         assertEquals(GENESIS.groupId(), group.genesis().groupId());
         assertEquals(REPLICA.id(), group.identities().get(0).id());
         assertEquals(
-                new ExecutionLimits(8, 28, 104_857, 1 << 27, 1 << 16),
+                new ExecutionLimits(8, 28, 104_857, 1 << 27, 1 << 16, 10L << 30),
                 GroupRecord.hostRules(
                         GroupFolder.enclosingRecord(folder).orElseThrow().rules()));
     }

@@ -257,6 +257,8 @@ class BootTest {
         Recovered.Snapshot genuine = ReplicaLog.open(replica.disk, replica.log())
                 .recovered()
                 .snapshot()
+                .map(found ->
+                        new Recovered.Snapshot(found.checkpoint(), found.state().copy()))
                 .orElseThrow();
         Digest digest = genuine.checkpoint().digest();
         Certificate unsigned =

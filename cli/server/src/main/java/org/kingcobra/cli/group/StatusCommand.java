@@ -67,7 +67,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
         GroupConfig config = group.load();
         GroupStatus status = poll(config);
-        List<String> notes = new ArrayList<>();
+        List<String> notes = new ArrayList<>(StorageLines.of(status));
         Optional<FaultRecord> record = status.faultsStillTolerated() < 0 ? Optional.empty() : readRecord(config, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
         PrintWriter out = spec.commandLine().getOut();

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.GroupStatus;
@@ -35,7 +36,8 @@ class StatusAdviceTest {
                             Optional.of(history),
                             List.of(foreignPeers),
                             0,
-                            List.of())));
+                            List.of(),
+                            new TreeMap<>())));
         }
     }
 

@@ -73,6 +73,10 @@ class AlertRulesTest {
     }
 
     private void assertCritical(String alerts) throws IOException, InterruptedException {
+        assertFiring("critical", alerts);
+    }
+
+    private void assertFiring(String severity, String alerts) throws IOException, InterruptedException {
         String samples = Splitter.on(' ')
                 .omitEmptyStrings()
                 .splitToStream(alerts)
@@ -85,10 +89,10 @@ class AlertRulesTest {
                   - interval: 1m
                     input_series: [%s]
                     promql_expr_test:
-                      - expr: group by (alertname) (ALERTS{severity="critical",alertstate="firing"})
+                      - expr: group by (alertname) (ALERTS{severity="%s",alertstate="firing"})
                         eval_time: 10m
                         exp_samples: [%s]
-                """.formatted(String.join(", ", series), samples));
+                """.formatted(String.join(", ", series), severity, samples));
         Process promtool = new ProcessBuilder("promtool", "test", "rules", "test.yaml")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
@@ -137,5 +141,17 @@ class AlertRulesTest {
         Map.of("faults_tolerated", "-1x10", "pending_envelopes", "1x10", "batches_total", "9x10")
                 .forEach((name, values) -> add("kingcobra_" + name, "job=\"kingcobra\"", values));
         assertCritical("NoQuorum NoFaultTolerated Stalled");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"39, 80, ''", "41, 80, StoreFillsUp", "39, 90, HeapFillsUp"})
+    void aFullStoreOrHeapWarns(int storePercent, int heapPercent, String alerts)
+            throws IOException, InterruptedException {
+        String replica = "job=\"kingcobra\",instance=\"r0\",";
+        add("kingcobra_stored_bytes", replica + "store=\"orders\"", storePercent + "x10");
+        add("kingcobra_capacity_bytes", replica + "store=\"orders\"", "100x10");
+        add("jvm_memory_used_bytes", replica + "area=\"heap\"", heapPercent + "x10");
+        add("jvm_memory_max_bytes", replica + "area=\"heap\"", "100x10");
+        assertFiring("warning", alerts);
     }
 }

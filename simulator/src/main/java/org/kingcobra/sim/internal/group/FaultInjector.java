@@ -1,12 +1,16 @@
 package org.kingcobra.sim.internal.group;
 
+import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.kingcobra.bft.state.Page;
 import org.kingcobra.sim.check.SimEvent.CrashInjected;
 import org.kingcobra.sim.check.SimEvent.Healed;
 import org.kingcobra.sim.fault.Behaviour;
@@ -44,6 +48,8 @@ final class FaultInjector {
     private final TreeMap<FaultKind, Long> counts = new TreeMap<>();
     private final TreeMap<Integer, CrashPoint> crashPoints = new TreeMap<>();
     private final TreeMap<Condition, Integer> conditions = new TreeMap<>();
+    private final Set<Integer> rotting = new TreeSet<>();
+    private final Set<Integer> refusingWrites = new TreeSet<>();
     private final Occasions occasions = new Occasions();
     private final RuntimeSignals signals;
     private boolean healed;
@@ -218,6 +224,9 @@ final class FaultInjector {
 
         @Override
         public Boolean restart(Fault.Restart fault) {
+            if (fault.found() == DiskOutcome.FULL) {
+                refusingWrites.add(fault.replicaId());
+            }
             if (isReplica(fault.replicaId())) {
                 at(fault, () -> restart(fault.replicaId(), fault.found()));
             }
@@ -323,6 +332,9 @@ final class FaultInjector {
 
         @Override
         public Boolean disk(Fault.DiskFault fault) {
+            if (fault.what() == FaultKind.DiskFaultKind.FULL || fault.what() == FaultKind.DiskFaultKind.FAILING) {
+                refusingWrites.add(fault.replicaId());
+            }
             if (isReplica(fault.replicaId())) {
                 applyDuring(
                         fault,
@@ -339,6 +351,23 @@ final class FaultInjector {
                 case FULL -> disk.setFull(isSo);
                 case FAILING -> disk.setFailing(isSo);
                 case SLOW -> disk.setSlow(isSo);
+                case ROTTING -> rot(fault.replicaId());
+            }
+        }
+
+        /** Such a replica keeps its votes, so it does not count against f. Some correct peer must still have each page. */
+        private void rot(int replicaId) {
+            if (group.deployment().forgets() && refusingWrites.contains(replicaId)) {
+                return; // In mode ASYNC a restart keeps the votes only if the disk takes the record of a clean stop.
+            }
+            List<Page> pages = new ArrayList<>();
+            group.replica(replicaId).host().ifPresent(host -> host.forEachStoredPage(pages::add));
+            if (!pages.isEmpty()
+                    && (rotting.contains(replicaId)
+                            || rotting.size()
+                                    < group.identities().membership().size().f())) {
+                rotting.add(replicaId);
+                group.disk(replicaId).rotPage(Lists.transform(pages, Page::digest));
             }
         }
 

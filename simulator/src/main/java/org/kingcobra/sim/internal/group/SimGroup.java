@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Crashed;
@@ -134,6 +135,12 @@ final class SimGroup {
     void guard(int replicaId, SimReplica replica, Runnable action) {
         try {
             action.run();
+        } catch (ArchiveException lost) {
+            if (replica == replicas.get(replicaId) && replica.stopForRestart()) {
+                reboot(replicaId);
+            } else {
+                stop(replicaId, replica, lost.toString());
+            }
         } catch (BrokenInvariantError bug) {
             stop(replicaId, replica, String.valueOf(bug.getMessage()));
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
@@ -291,24 +298,38 @@ final class SimGroup {
         if (!replicas.get(replicaId).isCrashed()) {
             boots.ifPresent(polled -> polled.crashed(replicaId));
         }
-        endReplica(replicaId);
+        endReplica(replicaId, shape.deployment().forgets());
     }
 
     /** Ends a replica within its process, and starts it as a new incarnation. The reason can follow "because". */
     void setAside(int replicaId, String reason) {
-        endReplica(replicaId);
+        endReplica(replicaId, shape.deployment().forgets());
         disks.get(replicaId).apply(DiskOutcome.KILLED);
         setAmnesiac(replicaId);
         replicas.get(replicaId).start(Optional.of(reason));
         publish(new Restarted(nowMicros(), replicaId, DiskOutcome.KILLED));
     }
 
-    private void endReplica(int replicaId) {
+    /** The replica has closed its log in good order, and starts again within its process. */
+    private void reboot(int replicaId) {
+        reach(Mark.PAGE_DAMAGED);
+        endReplica(replicaId, /* losesVotes= */ false);
+        disks.get(replicaId).settle();
+        disks.get(replicaId).apply(DiskOutcome.KILLED);
+        after(0, () -> {
+            if (replicas.get(replicaId).isCrashed()) {
+                startReplica(replicaId);
+                publish(new Restarted(nowMicros(), replicaId, DiskOutcome.KILLED));
+            }
+        });
+    }
+
+    private void endReplica(int replicaId, boolean losesVotes) {
         if (!replicas.get(replicaId).isCrashed()) {
             replicas.get(replicaId).crash();
             disks.get(replicaId).halt();
             clocks.get(replicaId).forget();
-            if (shape.deployment().forgets() && machines.isOn(replicaId)) {
+            if (losesVotes && machines.isOn(replicaId)) {
                 faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
             }
             publish(new Crashed(nowMicros(), replicaId));

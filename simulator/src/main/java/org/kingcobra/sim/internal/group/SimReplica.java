@@ -150,6 +150,13 @@ final class SimReplica {
         loop.reset();
     }
 
+    /** On a failed read: stop the replica if a new start can mend that, as its shell does in production. */
+    boolean stopForRestart() {
+        Optional<ReplicaNode> damaged = node.filter(ReplicaNode::needsRestart);
+        damaged.ifPresent(ReplicaNode::stop);
+        return damaged.isPresent();
+    }
+
     /** Starts from the disk. The replica stays down if the disk is too full for the first record. */
     void start() {
         start(Optional.empty());

@@ -1,8 +1,11 @@
 package org.kingcobra.sim.internal.kernel;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.VoteRing;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.ArchiveStore;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.random.RandomStream;
@@ -48,6 +52,15 @@ public final class SimDisk implements Storage {
 
         static Writes of(ByteString bytes) {
             return new Writes(null, bytes, bytes.size());
+        }
+
+        /** The file after the first write that has given it this size. */
+        Writes upTo(int bytes) {
+            Writes write = this;
+            while (write.before != null && write.before.size >= bytes) {
+                write = write.before;
+            }
+            return write;
         }
 
         ByteString bytes() {
@@ -156,6 +169,13 @@ public final class SimDisk implements Storage {
     @Override
     public ByteString read(String file) {
         return written.getOrDefault(file, Writes.NONE).bytes();
+    }
+
+    @Override
+    public byte[] read(String file, int offset, int length) {
+        Writes write = written.getOrDefault(file, Writes.NONE).upTo(offset + 1);
+        return ArchiveStore.slice(write.last, offset - (write.size - write.last.size()), length)
+                .toByteArray();
     }
 
     @Override
@@ -388,6 +408,30 @@ public final class SimDisk implements Storage {
             archived.computeIfPresent(random.pick(List.copyOf(archived.keySet())), (file, bytes) -> flipped(bytes));
         }
         settle(written);
+    }
+
+    /** A bit flips in one of these pages while the process runs. A page from before a torn write is left alone. */
+    public void rotPage(List<Digest> pages) {
+        Digest page = random.pick(pages);
+        for (String file : List.copyOf(written.keySet())) {
+            if (file.startsWith(PAGES)) {
+                Writes after = rotten(requireNonNull(written.get(file)), page);
+                written.put(file, after);
+                synced.computeIfPresent(file, (name, safe) -> after.upTo(safe.size));
+            }
+        }
+    }
+
+    private Writes rotten(Writes file, Digest page) {
+        ArrayDeque<ByteString> pieces = new ArrayDeque<>();
+        for (Writes write = file; write != null; write = write.before) {
+            pieces.push(Digest.of(write.last).equals(page) ? flipped(write.last) : write.last);
+        }
+        Writes after = Writes.of(pieces.pop());
+        for (ByteString piece : pieces) {
+            after = new Writes(after, piece, after.size + piece.size());
+        }
+        return after;
     }
 
     private ByteString flipped(ByteString file) {

@@ -260,6 +260,17 @@ public final class PlanGenerator {
         }
     }
 
+    /** Lets one disk rot in most plans. The checks of the workload must not read the maps of replicas. */
+    public static FaultPlan withRot(RandomStream random, Swarm swarm, FaultPlan plan) {
+        PlanGenerator plans = new PlanGenerator(random, swarm);
+        plans.faults.addAll(plan.faults());
+        int replicaId = plans.replicaId();
+        for (int left = random.below(4); left > 0; left--) {
+            plans.faults.add(new Fault.DiskFault(replicaId, plans.window(), DiskFaultKind.ROTTING));
+        }
+        return new FaultPlan(plans.faults);
+    }
+
     /**
      * Adds a disk fault at any time, or while a replica catches up. That replica then crashes, often as it signs a
      * checkpoint that its disk may lack.
@@ -267,7 +278,7 @@ public final class PlanGenerator {
     private void addDiskFault() {
         int replicaId = replicaId();
         TimeSpan window = window();
-        DiskFaultKind what = random.pick(DiskFaultKind.class);
+        DiskFaultKind what = random.pick(List.of(DiskFaultKind.FULL, DiskFaultKind.FAILING, DiskFaultKind.SLOW));
         if (swarm.enabled().contains(FaultKind.CRASH) && random.below(2) == 0) {
             what = random.below(2) == 0 ? DiskFaultKind.FULL : what;
             long away = random.exponential((1L << random.below(4)) * timeoutMicros());

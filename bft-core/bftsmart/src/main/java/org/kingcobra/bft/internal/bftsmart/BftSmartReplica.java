@@ -74,7 +74,10 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         int n = genesis.size().n();
         long heapBytes = Runtime.getRuntime().maxMemory() / n; // All replicas share the heap.
         this.executor = new BatchExecutor(
-                genesis, this::checkOrdered, mounts, ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes));
+                genesis,
+                this::checkOrdered,
+                mounts,
+                ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes, /* isOnDisk= */ false));
         this.verified = CacheBuilder.newBuilder()
                 .maximumWeight(HeapShares.ofThisMachine(n).verified())
                 .weigher((Digest digest, Envelope envelope) -> envelope.memoryBytes())

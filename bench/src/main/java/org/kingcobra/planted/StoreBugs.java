@@ -1,0 +1,53 @@
+package org.kingcobra.planted;
+
+import static org.kingcobra.planted.PlantedBug.bug;
+
+import java.util.List;
+
+/** Bugs in the maps on disk. */
+final class StoreBugs {
+    private StoreBugs() {}
+
+    static List<PlantedBug> all() {
+        return List.of(
+                bug(
+                        "tombstone-dropped-early",
+                        "a merge of the newest runs drops tombstones, so a removed key comes back",
+                        new Edit(
+                                "org.kingcobra.bft.internal.store.Compaction",
+                                "out.add(at.block, at.entry); } writtenBytes",
+                                "if (!at.block.isTombstone(at.entry) || out.bytes() == 0) { out.add(at.block, at.entry); } } writtenBytes")),
+                bug(
+                        "undo-keeps-the-counts",
+                        "an undo restores the buffer of a range, but not its count and its ends",
+                        new Edit(
+                                "org.kingcobra.bft.internal.store.RunMap",
+                                "before.entry, before.live);",
+                                "before.entry, before.range.live());")),
+                bug(
+                        "restored-buffer-hides-nothing",
+                        "a restored buffer forgets which of its keys the runs have",
+                        new Edit("org.kingcobra.bft.internal.store.KeyRange", "hides.get(entry)", "false")),
+                bug(
+                        "block-not-checked",
+                        "a block is used although its checksum is wrong",
+                        new Edit(
+                                "org.kingcobra.bft.internal.store.RunPage",
+                                "index().isIntact(number, bytes)",
+                                "bytes.length == size")),
+                bug(
+                        "live-pages-deleted",
+                        "page files are deleted although the newest state reads them",
+                        new Edit(
+                                "org.kingcobra.bft.internal.replica.ReplicaNode",
+                                "executor.forEachStoredPage(action);",
+                                "")),
+                bug(
+                        "lost-page-not-fetched",
+                        "a replica that starts without a page waits for it, and asks no peer",
+                        new Edit(
+                                "org.kingcobra.bft.internal.transfer.StateTransfer",
+                                "return need(own.checkpoint(), atMicros);",
+                                "return tick(atMicros);")));
+    }
+}

@@ -1,0 +1,76 @@
+package org.kingcobra.bft.internal.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.PageStore;
+
+/** A page in a backup or in a temporary file. The file stays open until no page refers to it. */
+record FilePage(Path path, FileChannel file, long position, int size, Digest digest) implements Page.Source {
+    @Override
+    public ByteString bytes() {
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(unverified(0, size));
+        if (!Digest.of(bytes).equals(digest)) {
+            throw new ArchiveException(path + " has changed while it was read: check the disk", null);
+        }
+        return bytes;
+    }
+
+    @Override
+    public byte[] unverified(int offset, int length) {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        try {
+            int read = 0;
+            while (read >= 0 && bytes.hasRemaining()) {
+                read = file.read(bytes, position + offset + bytes.position());
+            }
+        } catch (IOException e) {
+            throw new ArchiveException("cannot read " + path + ": " + e, e);
+        }
+        return bytes.array();
+    }
+
+    /** Takes the pages that a reader's replay writes. The first few stay in the heap, and the others go to a temporary file. */
+    static final class Scratch implements PageStore {
+        private long heapBytesLeft = 8 << 20;
+        private Path path = Path.of("");
+        private @Nullable FileChannel file;
+
+        @Override
+        public Page put(Page page) {
+            ByteBuffer bytes = page.bytes().asReadOnlyByteBuffer();
+            heapBytesLeft -= bytes.remaining();
+            if (heapBytesLeft >= 0) {
+                return page;
+            }
+            try {
+                if (file == null) {
+                    path = Files.createTempFile("kingcobra-", ".pages");
+                    file = FileChannel.open(
+                            path,
+                            StandardOpenOption.READ,
+                            StandardOpenOption.WRITE,
+                            StandardOpenOption.DELETE_ON_CLOSE);
+                }
+                FilePage stored = new FilePage(path, file, file.position(), bytes.remaining(), page.digest());
+                while (bytes.hasRemaining()) {
+                    file.write(bytes);
+                }
+                return Page.from(stored);
+            } catch (IOException e) {
+                throw new UncheckedIOException(
+                        "cannot write a temporary file (" + e + "): name a folder with space in java.io.tmpdir", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package org.kingcobra.bft.internal.store;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
+
+/** Neighbouring keys of a {@link RunMap}: a buffer in memory with the newest writes, and a few runs. */
+final class KeyRange {
+    /** The heap of a buffered entry beside its bytes. */
+    private static final int BUFFERED_BYTES = 128;
+
+    /**
+     * A write that is in no run yet.
+     *
+     * @param value null for a tombstone
+     * @param hides whether the runs have a value under its key. If not, a removal needs no tombstone
+     */
+    record Buffered(@Nullable ByteString value, boolean hides) {}
+
+    /**
+     * The entries that readers see. A cursor begins at the first or last key, so a queue never walks over its tombstones.
+     *
+     * @param gaps the tombstones that were written between these keys
+     */
+    record Live(int count, long bytes, SortKey first, SortKey last, int gaps) {
+        static final Live NONE = new Live(0, 0, SortKey.EMPTY, SortKey.EMPTY, 0);
+    }
+
+    private record RunHead(int pages, long bytes) {}
+
+    /**
+     * The page that comes before the pages of the runs.
+     *
+     * @param buffer a {@link Block}
+     * @param hides a {@link BitSet} with one bit for each of its entries
+     */
+    private record Head(
+            ByteString lower,
+            int count,
+            long bytes,
+            ByteString first,
+            ByteString last,
+            int gaps,
+            List<RunHead> runs,
+            ByteString buffer,
+            ByteString hides) {}
+
+    private static final RecordCodec<Head> HEAD = RecordCodec.of(Head.class);
+
+    /** The range reaches from here to the next one. The first range has all smaller keys too. */
+    final SortKey lower;
+
+    /** The newest comes first. */
+    final List<SortedRun> runs;
+
+    final TreeMap<SortKey, Buffered> buffer = new TreeMap<>();
+
+    /** Whether the range has left its map. */
+    boolean isReplaced;
+
+    /** It grows with each change of the buffer. */
+    long writes;
+
+    private Live live;
+    private long bufferBytes;
+    private @Nullable Page head;
+
+    KeyRange(SortKey lower, List<SortedRun> runs, Live live) {
+        this.lower = lower;
+        this.runs = List.copyOf(runs);
+        this.live = live;
+    }
+
+    Live live() {
+        return live;
+    }
+
+    /** The encoded size of the buffer. */
+    long bufferBytes() {
+        return bufferBytes;
+    }
+
+    long bufferHeapBytes() {
+        return bufferBytes + (long) BUFFERED_BYTES * buffer.size();
+    }
+
+    /** The size of the buffer and of this many of the newest runs. */
+    long bytesUpTo(int runCount) {
+        long bytes = bufferBytes;
+        for (int i = 0; i < runCount; i++) {
+            bytes += runs.get(i).bytes();
+        }
+        return bytes;
+    }
+
+    @Nullable
+    ByteString get(SortKey key) {
+        Buffered buffered = buffer.get(key);
+        if (buffered != null) {
+            return buffered.value;
+        } else if (runs.isEmpty() || key.isBefore(live.first) || live.last.isBefore(key)) {
+            return null;
+        }
+        long hash = PageIndex.hash(key.bytes, 0, key.size());
+        for (SortedRun run : runs) {
+            Block block = run.candidate(key, hash);
+            int entry = block == null ? -1 : block.floor(key);
+            if (block != null && entry >= 0 && block.compare(entry, key) == 0) {
+                return block.value(entry);
+            }
+        }
+        return null;
+    }
+
+    /** Replaces an entry of the buffer. Null stands for none. */
+    void set(SortKey key, @Nullable Buffered entry, Live after) {
+        Buffered old = entry == null ? buffer.remove(key) : buffer.put(key, entry);
+        bufferBytes += entry == null ? 0 : Block.sizeOf(key, entry.value);
+        bufferBytes -= old == null ? 0 : Block.sizeOf(key, old.value);
+        writes++;
+        live = after;
+        head = null;
+    }
+
+    /** Ascending cursors over the buffer and this many of the newest runs. */
+    List<SortedRun.Cursor> cursors(int runCount) {
+        List<SortedRun.Cursor> cursors = new ArrayList<>();
+        cursors.add(new SortedRun.Cursor(new Block(encodedBuffer())));
+        runs.subList(0, runCount).forEach(run -> cursors.add(run.seek(SortKey.EMPTY, 1)));
+        return cursors;
+    }
+
+    private byte[] encodedBuffer() {
+        ByteBuffer entries = ByteBuffer.allocate(Math.toIntExact(bufferBytes));
+        buffer.forEach((key, entry) -> Block.write(key, entry.value, entries));
+        return entries.array();
+    }
+
+    void forEachRunPage(Consumer<Page> action) {
+        runs.forEach(run -> run.pages().forEach(page -> action.accept(page.page())));
+    }
+
+    Page head() {
+        if (head == null) {
+            BitSet hides = new BitSet();
+            int position = 0;
+            for (Buffered entry : buffer.values()) {
+                hides.set(position++, entry.hides);
+            }
+            head = Page.of(HEAD.encode(new Head(
+                    lower.toByteString(),
+                    live.count,
+                    live.bytes,
+                    live.first.toByteString(),
+                    live.last.toByteString(),
+                    live.gaps,
+                    Lists.transform(runs, run -> new RunHead(run.pages().size(), run.bytes())),
+                    UnsafeByteOperations.unsafeWrap(encodedBuffer()),
+                    ByteString.copyFrom(hides.toByteArray()))));
+        }
+        return head;
+    }
+
+    /** Takes a head and the pages of its runs. */
+    static KeyRange restore(Iterator<Page> pages, Function<Page, RunPage> open) throws MalformedStateException {
+        Head head = HEAD.decode(pages.next().bytes());
+        List<SortedRun> runs = new ArrayList<>();
+        for (RunHead run : head.runs) {
+            List<RunPage> own =
+                    Streams.stream(Iterators.limit(pages, run.pages)).map(open).toList();
+            if (own.isEmpty() || own.size() < run.pages) {
+                throw new MalformedStateException("expected a run of " + run.pages + " pages, got " + own.size());
+            }
+            runs.add(new SortedRun(own, run.bytes));
+        }
+        Live live = new Live(head.count, head.bytes, SortKey.of(head.first), SortKey.of(head.last), head.gaps);
+        KeyRange range = new KeyRange(SortKey.of(head.lower), runs, live);
+        Block buffered = new Block(head.buffer.toByteArray());
+        BitSet hides = BitSet.valueOf(head.hides.toByteArray());
+        for (int entry = 0; entry < buffered.count(); entry++) {
+            range.set(buffered.key(entry), new Buffered(buffered.value(entry), hides.get(entry)), live);
+        }
+        return range;
+    }
+}

@@ -1,0 +1,131 @@
+package org.kingcobra.bft.internal.store;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.ImmutableIntArray;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * All that the heap holds of a run's page: a Bloom filter of its keys, and each block's offset, checksum and first key.
+ * It is derived from the verified page. It decides which blocks a command reads and pays for, so all replicas derive it alike.
+ */
+final class PageIndex {
+    /** The heap holds only this much of a first key, so that long keys cannot fill it. */
+    static final int FENCE_BYTES_MAX = 512;
+
+    /** A block with a longer first key is larger in proportion, so that the index stays small beside the page. */
+    private static final int USUAL_FENCE_BYTES = 64;
+
+    /** An entry of this many blocks begins its own block, so that a lookup of its neighbour does not read it. */
+    private static final int LARGE_BLOCKS = 4;
+
+    /** About ten bits for each key let two absent keys in a hundred pass. */
+    private static final int KEYS_PER_WORD = 6;
+
+    private final int[] starts;
+    private final int[] checksums;
+    private final int[] fenceStarts;
+    private final byte[] fences;
+    private final long[] filter;
+
+    PageIndex(Block page, int blockBytes) {
+        checkArgument(page.count() > 0, "expected a page with entries");
+        ImmutableIntArray firsts = firstEntries(page, blockBytes);
+        int blocks = firsts.length();
+        starts = new int[blocks + 1];
+        checksums = new int[blocks];
+        fenceStarts = new int[blocks + 1];
+        ByteBuffer keys = ByteBuffer.allocate(blocks * FENCE_BYTES_MAX);
+        for (int block = 0; block < blocks; block++) {
+            int first = firsts.get(block);
+            starts[block + 1] = page.start(block + 1 < blocks ? firsts.get(block + 1) : page.count());
+            checksums[block] = checksum(page.bytes, starts[block], size(block));
+            keys.put(page.bytes, page.keyStart(first), fenceBytes(page, first));
+            fenceStarts[block + 1] = keys.position();
+        }
+        fences = Arrays.copyOf(keys.array(), keys.position());
+        filter = new long[page.count() / KEYS_PER_WORD + 1];
+        for (int entry = 0; entry < page.count(); entry++) {
+            long hash = hash(page.bytes, page.keyStart(entry), page.keyEnd(entry));
+            filter[word(hash)] |= bits(hash);
+        }
+    }
+
+    private static ImmutableIntArray firstEntries(Block page, int blockBytes) {
+        ImmutableIntArray.Builder firsts = ImmutableIntArray.builder();
+        int full = 0;
+        for (int entry = 0; entry < page.count(); entry++) {
+            if (page.start(entry) >= full || page.size(entry) >= LARGE_BLOCKS * blockBytes) {
+                firsts.add(entry);
+                full = page.start(entry)
+                        + Math.max(blockBytes, blockBytes * fenceBytes(page, entry) / USUAL_FENCE_BYTES);
+            }
+        }
+        return firsts.build();
+    }
+
+    private static int fenceBytes(Block page, int entry) {
+        return Math.min(FENCE_BYTES_MAX, page.keyEnd(entry) - page.keyStart(entry));
+    }
+
+    static long hash(byte[] key, int from, int to) {
+        return Hashing.farmHashFingerprint64().hashBytes(key, from, to - from).asLong();
+    }
+
+    /** All bits of a key lie in one word (Putze, Sanders and Singler, 2007). */
+    private int word(long hash) {
+        return (int) (((hash >>> Integer.SIZE) * filter.length) >>> Integer.SIZE);
+    }
+
+    /** A shift uses the lowest six bits of its distance. */
+    private static long bits(long hash) {
+        return (1L << hash) | (1L << (hash >>> 6)) | (1L << (hash >>> 12)) | (1L << (hash >>> 18));
+    }
+
+    boolean mayHold(long hash) {
+        return (filter[word(hash)] & bits(hash)) == bits(hash);
+    }
+
+    int blocks() {
+        return checksums.length;
+    }
+
+    int start(int block) {
+        return starts[block];
+    }
+
+    int size(int block) {
+        return starts[block + 1] - starts[block];
+    }
+
+    boolean isIntact(int block, byte[] bytes) {
+        return bytes.length == size(block) && checksum(bytes, 0, bytes.length) == checksums[block];
+    }
+
+    private static int checksum(byte[] bytes, int offset, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, offset, length);
+        return (int) crc.getValue();
+    }
+
+    /** Compares a block's first key with another, by their first {@value #FENCE_BYTES_MAX} bytes. */
+    int compareFence(int block, SortKey key) {
+        long word = fenceWord(block);
+        return word != key.word
+                ? Long.compareUnsigned(word, key.word)
+                : Arrays.compareUnsigned(
+                        fences,
+                        fenceStarts[block],
+                        fenceStarts[block + 1],
+                        key.bytes,
+                        0,
+                        Math.min(FENCE_BYTES_MAX, key.size()));
+    }
+
+    long fenceWord(int block) {
+        return SortKey.wordOf(fences, fenceStarts[block], fenceStarts[block + 1]);
+    }
+}

@@ -1,0 +1,115 @@
+package org.kingcobra.bft.internal.store;
+
+import com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.WorkMeter;
+
+/** One page of a {@link SortedRun}, which is read block by block. No read returns bytes that were not verified. */
+final class RunPage {
+    private static final int BLOCK_STEPS = 8;
+    private static final int BLOCK_BYTES_PER_STEP = 32;
+
+    /** The last few blocks that one map has read. They serve queues and hot keys, and the operating system caches the rest. */
+    static final class Cache {
+        private static final int SLOTS = 32;
+        private static final int BLOCK_BYTES_MAX = 16 << 10;
+
+        private record Cached(RunPage page, int number, Block block, long command) {}
+
+        private final @Nullable Cached[] slots = new @Nullable Cached[SLOTS];
+
+        /** A block is free only if the same command has brought it here. All other contents differ between replicas. */
+        Block get(RunPage page, int number, WorkMeter work) {
+            int slot = Math.floorMod(page.firstSlot + number, SLOTS);
+            Cached found = slots[slot];
+            Cached hit = found != null && found.page == page && found.number == number ? found : null;
+            if (hit != null && hit.command == work.command()) {
+                return hit.block;
+            }
+            Block block = hit != null ? hit.block : page.read(number);
+            work.count((long) BLOCK_STEPS + block.bytes.length / BLOCK_BYTES_PER_STEP);
+            slots[slot] =
+                    block.bytes.length <= BLOCK_BYTES_MAX ? new Cached(page, number, block, work.command()) : null;
+            return block;
+        }
+    }
+
+    private final Journal journal;
+    private final Cache cache;
+    private final Page page;
+    private final byte firstSlot;
+
+    /** It is null until a page that the disk has lost is read again. */
+    private @Nullable PageIndex index;
+
+    private RunPage(Journal journal, Cache cache, Page page) {
+        this.journal = journal;
+        this.cache = cache;
+        this.page = page;
+        this.firstSlot = page.digest().bytes().byteAt(0);
+        page.readOnDemand();
+    }
+
+    /** Stores a new page. */
+    static RunPage written(Journal journal, Cache cache, byte[] entries) {
+        Page stored = journal.archive().pages().put(Page.of(UnsafeByteOperations.unsafeWrap(entries)));
+        RunPage made = new RunPage(journal, cache, stored);
+        made.index = made.indexOf(entries);
+        return made;
+    }
+
+    /** Indexes the page at once, so that the first batches after a start are not slow. */
+    static RunPage restored(Journal journal, Cache cache, Page page) {
+        RunPage found = new RunPage(journal, cache, page);
+        found.index = page.isLost() ? null : found.index();
+        return found;
+    }
+
+    Page page() {
+        return page;
+    }
+
+    PageIndex index() {
+        if (index == null) {
+            index = indexOf(journal.archive().watched(page::bytes).toByteArray());
+        }
+        return index;
+    }
+
+    private PageIndex indexOf(byte[] entries) {
+        return new PageIndex(new Block(entries), new RunSizes(journal.pageBytes()).blockBytes());
+    }
+
+    /** Reads a block, and counts the work. */
+    Block block(int number) {
+        return cache.get(this, number, journal.work());
+    }
+
+    /** On a wrong checksum: read the whole page, which throws unless it has its digest. */
+    private Block read(int number) {
+        int start = index().start(number);
+        int size = index().size(number);
+        return new Block(journal.archive().watched(() -> {
+            byte[] bytes = page.unverified(start, size);
+            return index().isIntact(number, bytes)
+                    ? bytes
+                    : page.bytes().substring(start, start + size).toByteArray();
+        }));
+    }
+
+    /** Whether a block's first key is not greater than this one. */
+    boolean beginsBy(int number, SortKey key) {
+        int order = index().compareFence(number, key);
+        return (order == 0 && key.size() >= PageIndex.FENCE_BYTES_MAX
+                        ? block(number).compare(0, key)
+                        : order)
+                <= 0;
+    }
+
+    /** The last block that begins by this key, or else the first. */
+    int blockOf(SortKey key) {
+        return 1 + Block.lastOf(index().blocks() - 1, number -> beginsBy(number + 1, key));
+    }
+}

@@ -1,0 +1,136 @@
+package org.kingcobra.bft.service;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/**
+ * The bytes under a key of a {@link ServiceMap}: a {@link Header} of eight bytes and two varints, and the encoded value.
+ * The value is decoded when it is first needed.
+ */
+final class StoredValue<V> {
+    /** Decoding costs a step for this many bytes. */
+    static final int BYTES_PER_STEP = 8;
+
+    /** An element of a list may take two bytes, and become several objects. */
+    private static final int ELEMENT_STEPS = 4;
+
+    /** @param elementSteps the work of decoding beside that of the bytes. It bounds the heap that one command's reads can take */
+    record Header(long account, int version, int elementSteps) {}
+
+    private final RecordCodec<V> codec;
+    private final ByteString bytes;
+    private final Header header;
+    private final int headerBytes;
+    private @Nullable V value;
+
+    StoredValue(RecordCodec<V> codec, ByteString bytes) {
+        this.codec = codec;
+        this.bytes = bytes;
+        try {
+            CodedInputStream in = bytes.newCodedInput();
+            header = new Header(in.readFixed64(), in.readUInt32(), in.readUInt32());
+            headerBytes = in.getTotalBytesRead();
+        } catch (IOException e) {
+            throw new IllegalStateException("expected an account and a version", e);
+        }
+    }
+
+    static <V> StoredValue<V> of(RecordCodec<V> codec, Header header, ByteString encoded, @Nullable V value) {
+        byte[] bytes = new byte
+                [Long.BYTES
+                        + CodedOutputStream.computeUInt32SizeNoTag(header.version)
+                        + CodedOutputStream.computeUInt32SizeNoTag(header.elementSteps)
+                        + encoded.size()];
+        try {
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            out.writeFixed64NoTag(header.account);
+            out.writeUInt32NoTag(header.version);
+            out.writeUInt32NoTag(header.elementSteps);
+            out.writeRawBytes(encoded);
+        } catch (IOException e) {
+            throw new IllegalStateException("expected an array of the right size", e);
+        }
+        StoredValue<V> stored = new StoredValue<>(codec, UnsafeByteOperations.unsafeWrap(bytes));
+        stored.value = value;
+        return stored;
+    }
+
+    ByteString bytes() {
+        return bytes;
+    }
+
+    /** See {@link StorageQuota#account()}. */
+    long account() {
+        return header.account;
+    }
+
+    /** The version of the service that has written it. Later migrations and indexes have not seen it. */
+    int version() {
+        return header.version;
+    }
+
+    int valueBytes() {
+        return bytes.size() - headerBytes;
+    }
+
+    int readSteps() {
+        return valueBytes() / BYTES_PER_STEP + header.elementSteps;
+    }
+
+    /** A later field is empty until its version, so all releases count alike. */
+    static int elementSteps(Shape shape, Object value) {
+        int steps = 0;
+        if (shape instanceof Shape.Struct struct) {
+            for (Shape.Field field : struct.fields()) {
+                steps += field.shape() instanceof Shape.Scalar
+                        ? 0
+                        : elementSteps(field.shape(), field.accessor().apply(value));
+            }
+        } else if (shape instanceof Shape.ListOf list) {
+            for (Object each : (List<?>) value) {
+                steps += each instanceof Long || each instanceof Integer
+                        ? 1
+                        : ELEMENT_STEPS + elementSteps(list.element(), each);
+            }
+        } else if (shape instanceof Shape.OptionalOf optional) {
+            steps = ((Optional<?>) value)
+                    .map(present -> elementSteps(optional.element(), present))
+                    .orElse(0);
+        } else if (shape instanceof Shape.Union union) {
+            steps = elementSteps(union.caseOf(value).shape(), value);
+        } else if (value instanceof MessageLite message) {
+            steps = message.getSerializedSize() / 2;
+        }
+        return steps;
+    }
+
+    V value() {
+        if (value == null) {
+            try {
+                value = codec.decode(bytes.substring(headerBytes));
+            } catch (MalformedStateException e) {
+                throw new IllegalStateException(
+                        "a stored " + codec.name()
+                                + " does not decode: let its constructor accept all that it once did",
+                        e);
+            }
+        }
+        return value;
+    }
+
+    StoredValue<V> chargedTo(long payer) {
+        return payer == account()
+                ? this
+                : of(codec, new Header(payer, version(), header.elementSteps), bytes.substring(headerBytes), value);
+    }
+}

@@ -1,0 +1,71 @@
+package org.kingcobra.bft.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.kingcobra.bft.model.Usage;
+
+/**
+ * The bytes that the maps, events and request ids of all services may store together. The heap holds an index of them, or without
+ * a folder the bytes themselves. So the group's rules derive this budget from the heap. Services do not use this class.
+ */
+public final class StorageBudget {
+    private static final int RESERVE_PARTS = 16;
+
+    private record User(StateSpace space, String name, LongSupplier bytes, LongSupplier capacityBytes) {}
+
+    private final List<User> users = new ArrayList<>();
+    private long bytesMax = Long.MAX_VALUE;
+
+    StorageBudget() {}
+
+    /** For the executor: sets the budget, before the first batch. */
+    public void limitTo(long bytes) {
+        bytesMax = bytes;
+    }
+
+    /** The whole budget. */
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    /**
+     * Counts a part of a service's state from the moment at which the service is in force.
+     *
+     * @param suffix follows the service's name in {@link #usage}
+     * @param bytes reads replicated state in the heap, and counts no work
+     */
+    public void register(StateSpace space, String suffix, LongSupplier bytes, LongSupplier capacityBytes) {
+        users.add(new User(space, space.name() + suffix, bytes, capacityBytes));
+    }
+
+    /** The bytes that all services store. */
+    public long usedBytes() {
+        long used = 0;
+        for (User user : users) {
+            used += user.space.isInForce() ? user.bytes.getAsLong() : 0;
+        }
+        return used;
+    }
+
+    /**
+     * The bytes that are free for a part that stores this much. A full service must not stop the others, so each part keeps a
+     * reserve beyond the budget. The result may be negative, because timers and migrations are never refused.
+     */
+    public long freeBytes(long ownBytes) {
+        return Math.max(bytesMax - usedBytes(), bytesMax / RESERVE_PARTS - ownBytes);
+    }
+
+    /** The parts in force, by their names. No capacity is larger than the budget. */
+    public SortedMap<String, Usage> usage() {
+        SortedMap<String, Usage> usage = new TreeMap<>();
+        users.stream()
+                .filter(user -> user.space.isInForce())
+                .forEach(user -> usage.put(
+                        user.name,
+                        new Usage(user.bytes.getAsLong(), Math.min(bytesMax, user.capacityBytes.getAsLong()))));
+        return usage;
+    }
+}

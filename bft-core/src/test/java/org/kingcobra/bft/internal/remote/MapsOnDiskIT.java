@@ -1,0 +1,145 @@
+package org.kingcobra.bft.internal.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.net.FreeAddresses;
+import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+
+/** A map in the real files of four replicas. */
+class MapsOnDiskIT {
+    private static final int ENTRIES = 4_000;
+    private static final int EACH = 100;
+
+    record Write(int first) implements Command<Done> {}
+
+    /** Answers with the number of right entries. */
+    record Count() implements Command<Long> {}
+
+    private static final Mount TEXTS = Services.mount("texts", service -> {
+        ServiceMap<Integer, String> texts = service.map("texts", Integer.class, String.class);
+        service.action(
+                Write.class,
+                (write, call) ->
+                        IntStream.range(write.first(), write.first() + EACH).forEach(key -> texts.put(key, text(key))));
+        service.command(
+                Count.class,
+                (count, call) -> texts.entries()
+                        .filter(entry -> entry.getValue().equals(text(entry.getKey())))
+                        .count());
+        return texts;
+    });
+
+    private static String text(int key) {
+        return "<" + key + ">" + "x".repeat(1_000);
+    }
+
+    private static Client filled(LoopbackGroup group) throws InterruptedException {
+        group.mounts.add(TEXTS);
+        group.start(0, 1, 2, 3);
+        Client client = group.client(Identities.generate());
+        for (int first = 0; first < ENTRIES; first += EACH) {
+            client.call(new Write(first));
+        }
+        return client;
+    }
+
+    private static void awaitLevel(LoopbackGroup group) {
+        long sequence = IntStream.range(0, 4)
+                .mapToLong(id -> group.server(id).status().sequence())
+                .max()
+                .orElseThrow();
+        LoopbackGroup.await(() -> group.server(3).status().sequence() >= sequence
+                && group.server(3).awaitReady(Duration.ZERO));
+    }
+
+    /** Changes each copy of one entry in the replica's page files. */
+    private static void damage(Path folder, int key) throws IOException {
+        for (Path file : MoreFiles.listFiles(folder)) {
+            if (file.getFileName().toString().startsWith("pages-")) {
+                try (FileChannel pages = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                    String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+                    for (int at = content.indexOf(text(key)); at >= 0; at = content.indexOf(text(key), at + 1)) {
+                        pages.write(ByteBuffer.wrap(new byte[] {'y'}), at + 100L);
+                    }
+                } catch (NoSuchFileException e) {
+                    // The replica has deleted an obsolete file meanwhile.
+                }
+            }
+        }
+    }
+
+    @Test
+    void aFlippedByteIsMendedAndBecomesNoAnswer(@TempDir Path folder) throws Exception {
+        try (LoopbackGroup group = new LoopbackGroup(folder, 4)) {
+            Client client = filled(group);
+            ReplicaMetrics metrics = group.server(3).metrics();
+            LoopbackGroup.await(() -> {
+                awaitLevel(group);
+                damage(group.folder(3), 1_234); // The newest copy may still have been on its way to the disk.
+                assertEquals(ENTRIES, client.call(new Count()));
+                awaitLevel(group);
+                return metrics.count(ReplicaMetrics.Count.DAMAGED_FILES) > 0;
+            });
+            assertEquals(ENTRIES, client.call(new Count()));
+            awaitLevel(group);
+            assertEquals(List.of(), client.faults());
+            assertEquals(List.of(), FaultRecord.read(client).convictions());
+            assertEquals(0, metrics.count(ReplicaMetrics.Count.DIVERGENCES));
+            Usage full = new Usage(ENTRIES * 1_056L, Definition.DEFAULT_CAPACITY_BYTES);
+            LoopbackGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
+                    .allMatch(member -> member.report()
+                            .map(report -> report.storage().get("texts"))
+                            .equals(Optional.of(full))));
+        }
+    }
+
+    @Test
+    void aBackupAndAFolderGiveAllEntriesBack(@TempDir Path folder) throws Exception {
+        Path old = Files.createDirectory(folder.resolve("old"));
+        Backups.OldGroup known;
+        try (LoopbackGroup group = new LoopbackGroup(old, 4)) {
+            filled(group).call(new Count());
+            Backups.take(group.config, LoopbackGroup.AUTHORITY, folder.resolve("backup"));
+            known = Backups.OldGroup.of(group.config, LoopbackGroup.AUTHORITY);
+        }
+        for (Path source : List.of(folder.resolve("backup"), old)) {
+            Path next = folder.resolve("from-" + source.getFileName());
+            Backups.recover(
+                    source, known, new Backups.NewGroup(next, List.of(FreeAddresses.next())), Chronicle.MOUNT, TEXTS);
+            try (LoopbackGroup group = new LoopbackGroup(GroupConfig.load(next.resolve(GroupConfig.FILE_NAME)))) {
+                group.mounts.add(TEXTS);
+                group.start(0);
+                assertEquals(ENTRIES, group.client(Identities.generate()).call(new Count()));
+            }
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package org.kingcobra.bft.internal.store;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/** A map equals a {@link TreeMap}, and a restored copy keeps the same pages and counts the same work. */
+class RunMapProperties {
+    private static final int PAGE_BYTES = 1024;
+    private static final RunSizes SIZES = new RunSizes(PAGE_BYTES);
+    private static final byte[] LETTERS = {0, 1, 0x7F, (byte) 0x80, (byte) 200, -1};
+
+    private static final class Copy {
+        final Journal journal = new Journal(PAGE_BYTES);
+        final RunMap map = new RunMap(journal);
+
+        void put(SortKey key, @Nullable ByteString value) {
+            map.write(key, map.get(key), value);
+        }
+
+        long endBatch() {
+            journal.commit();
+            return Compaction.afterBatch(List.of(map), PAGE_BYTES);
+        }
+
+        List<Map.Entry<SortKey, ByteString>> read(KeyBounds bounds, boolean isReversed) {
+            return ImmutableList.copyOf(map.entries(bounds, isReversed));
+        }
+    }
+
+    /** Keys begin others and have high bytes. Some share more bytes than the heap holds of a key. */
+    private static SortKey key(Random random) {
+        int shared = random.nextInt(25) == 0 ? PageIndex.FENCE_BYTES_MAX - 1 : 0;
+        byte[] bytes = new byte[shared + random.nextInt(5)];
+        for (int i = shared; i < bytes.length; i++) {
+            bytes[i] = LETTERS[random.nextInt(LETTERS.length)];
+        }
+        return new SortKey(bytes);
+    }
+
+    /** Many values are equal, some are empty, and some are larger than a range. They are slices of larger arrays. */
+    private static ByteString value(Random random) {
+        int length = random.nextInt(40) == 0 ? random.nextInt(6 * PAGE_BYTES) : random.nextInt(4) * 40;
+        return ByteString.copyFromUtf8(
+                        "?" + Character.toString('a' + random.nextInt(3)).repeat(length))
+                .substring(1);
+    }
+
+    /** Runs one command on a copy and on its model, and returns the steps that are left. */
+    private static long command(Copy copy, NavigableMap<SortKey, ByteString> model, Random random) {
+        copy.journal.work().start(0);
+        NavigableMap<SortKey, ByteString> before = new TreeMap<>(model);
+        int mark = copy.journal.mark();
+        for (int left = random.nextInt(2) * random.nextInt(60); left > 0; left--) {
+            SortKey key = key(random);
+            ByteString value = random.nextInt(4) == 0 ? null : value(random);
+            assertEquals(model.get(key), copy.map.get(key));
+            copy.put(key, value);
+            model.compute(key, (same, old) -> value);
+        }
+        walk(copy, model, random);
+        if (random.nextInt(5) == 0) {
+            copy.journal.undoTo(mark);
+            model.clear();
+            model.putAll(before);
+        }
+        return copy.journal.work().stepsLeft();
+    }
+
+    /** A cursor sees the writes that come between its entries. */
+    private static void walk(Copy copy, NavigableMap<SortKey, ByteString> model, Random random) {
+        KeyBounds bounds = new KeyBounds(key(random), random.nextInt(3) == 0 ? null : key(random));
+        boolean isReversed = random.nextBoolean();
+        boolean clears = random.nextInt(4) == 0;
+        NavigableMap<SortKey, ByteString> view =
+                Maps.filterKeys(isReversed ? model.descendingMap() : model, bounds::contains);
+        Iterator<Map.Entry<SortKey, ByteString>> cursor = copy.map.entries(bounds, isReversed);
+        SortKey next = Iterables.getFirst(view.keySet(), null);
+        for (; next != null; next = view.higherKey(next)) {
+            assertEquals(Map.entry(next, requireNonNull(model.get(next))), cursor.next());
+            if (clears || random.nextInt(10) == 0) {
+                SortKey changed = clears ? next : key(random);
+                ByteString value = clears || random.nextBoolean() ? null : value(random);
+                copy.put(changed, value);
+                model.compute(changed, (same, old) -> value);
+            }
+        }
+        assertFalse(cursor.hasNext());
+    }
+
+    private static Copy play(long seed) throws MalformedStateException {
+        Random random = new Random(seed);
+        Copy running = new Copy();
+        Copy restored = new Copy();
+        TreeMap<SortKey, ByteString> model = new TreeMap<>();
+        for (int batch = 0; batch < 60; batch++) {
+            long drawn = random.nextLong();
+            assertEquals(
+                    command(restored, new TreeMap<>(model), new Random(drawn)),
+                    command(running, model, new Random(drawn)));
+            assertEquals(running.endBatch(), restored.endBatch());
+            assertEquals(running.map.pages(), restored.map.pages());
+            assertEquals(List.copyOf(model.entrySet()), running.read(KeyBounds.ALL, /* isReversed= */ false));
+            assertEquals(model.size(), running.map.size());
+            assertTrue(running.map.bufferHeapBytes() <= SIZES.allBuffersBytesMax());
+            if (random.nextInt(4) == 0) {
+                restored.put(key(random), value(random)); // A transfer leaves nothing of the old state.
+                restored.endBatch();
+                restored.map.restore(running.map.pages());
+            }
+        }
+        return running;
+    }
+
+    @Property(tries = 200)
+    void theMapEqualsItsModelAndSettlesWithinItsBounds(@ForAll long seed) throws MalformedStateException {
+        Copy copy = play(seed);
+        for (int idle = 0; copy.endBatch() > 0; idle++) {
+            assertTrue(idle < 100, "the merges never end");
+        }
+        for (KeyRange range : copy.map.ranges.values()) {
+            assertTrue(range.bytesUpTo(range.runs.size()) <= range.live().bytes() * 3 / 2 + SIZES.slackBytes());
+            assertTrue(range.runs.size() <= 12);
+        }
+    }
+
+    /** Replicas of different releases must merge and count alike. CONTRIBUTING.md says how a format may change. */
+    @Example
+    void thePagesAndTheWorkArePartOfTheFormat() throws MalformedStateException {
+        Copy small = play(1);
+        Journal journal = new Journal();
+        RunMap large = new RunMap(journal);
+        Random random = new Random(1);
+        for (int i = 1; i <= 60_000; i++) {
+            SortKey key = SortKey.of(random.nextInt(40_000));
+            large.write(key, large.get(key), i % 7 == 0 ? null : ByteString.copyFrom(new byte[i % 400]));
+            if (i % 500 == 0) {
+                journal.commit();
+                Compaction.afterBatch(List.of(large), Journal.PAGE_BYTES);
+            }
+        }
+        assertEquals(
+                "4330569d 943ecf4e 4 12607023",
+                small.map.root().abbreviated() + " " + large.root().abbreviated() + " " + large.ranges.size() + " "
+                        + (Long.MAX_VALUE - journal.work().stepsLeft()));
+    }
+
+    @Example
+    void anyTwoIntervalsCanBeRemovedOneAfterTheOther() {
+        for (int end = 1; end < 45; end++) {
+            Copy copy = new Copy();
+            IntStream.range(0, 45).forEach(i -> copy.put(SortKey.of(i), ByteString.copyFrom(new byte[190])));
+            copy.endBatch();
+            IntStream.range(1, end).forEach(i -> copy.put(SortKey.of(i), null));
+            copy.endBatch();
+            IntStream.range(end + 1, 45).forEach(i -> copy.put(SortKey.of(i), null));
+            copy.endBatch();
+            copy.endBatch();
+            assertEquals(2, copy.read(KeyBounds.ALL, /* isReversed= */ true).size());
+        }
+    }
+
+    @Example
+    void aQueueCostsLittleAlsoAfterOtherKeys() {
+        Journal journal = new Journal();
+        RunMap map = new RunMap(journal);
+        IntStream.range(0, 30_000).forEach(i -> map.write(SortKey.of(i), null, ByteString.EMPTY));
+        for (int taken = 0; taken < 4_000; taken++) {
+            journal.commit();
+            Compaction.afterBatch(List.of(map), Journal.PAGE_BYTES);
+            journal.work().start(2_000);
+            map.write(
+                    map.entries(KeyBounds.from(SortKey.of(1)), /* isReversed= */ false)
+                            .next()
+                            .getKey(),
+                    ByteString.EMPTY,
+                    null);
+            assertTrue(journal.work().stepsLeft() >= 0, "after " + taken);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package org.kingcobra.cli.group;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Streams;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.model.Usage;
+
+/** The lines of {@code status} that say how full the services and the disks are. */
+final class StorageLines {
+    /** One client alone is refused at half of a capacity. */
+    private static final int SERVICE_PERCENT = 40;
+
+    private static final int DISK_PERCENT = 85;
+
+    private StorageLines() {}
+
+    static List<String> of(GroupStatus status) {
+        SortedMap<Integer, SortedMap<String, Usage>> byReplica = new TreeMap<>();
+        status.replicas()
+                .forEach(member -> member.report()
+                        .map(GroupStatus.SelfReport::storage)
+                        .filter(stores -> !stores.isEmpty())
+                        .ifPresent(stores -> byReplica.put(member.id(), stores)));
+        return of(byReplica);
+    }
+
+    /** A store counts if most replicas report it, and then by the median. So a faulty replica cannot change the picture. */
+    static List<String> of(SortedMap<Integer, SortedMap<String, Usage>> byReplica) {
+        ListMultimap<String, Usage> reports =
+                MultimapBuilder.treeKeys().arrayListValues().build();
+        List<String> disks = new ArrayList<>();
+        List<String> advice = new ArrayList<>();
+        byReplica.forEach((replicaId, stores) -> stores.forEach((name, usage) -> {
+            if (!name.equals(ReplicaMetrics.FILE_SYSTEM)) {
+                reports.put(name, usage);
+                return;
+            }
+            disks.add("replica " + replicaId + " " + describe(usage));
+            if (usage.percent() >= DISK_PERCENT) {
+                advice.add("replica " + replicaId + ": its disk is " + usage.percent() + " % full. Enlarge it.");
+            }
+        }));
+        List<String> services = new ArrayList<>();
+        reports.asMap().forEach((name, all) -> {
+            Usage median = all.stream()
+                    .sorted(Comparator.comparingLong(Usage::percent).thenComparingLong(Usage::bytes))
+                    .toList()
+                    .get(all.size() / 2);
+            if (2 * all.size() > byReplica.size() && (median.bytes() > 0 || name.equals(ReplicaMetrics.ALL_SERVICES))) {
+                services.add(name + " " + describe(median));
+                if (median.percent() >= SERVICE_PERCENT) {
+                    advice.add(name + ": " + median.percent()
+                            + " % full, and one client alone gets about half. See docs/explanation/state-on-disk.md.");
+                }
+            }
+        });
+        return Streams.concat(line("stored: ", services), line("disks: ", disks), advice.stream())
+                .toList();
+    }
+
+    private static Stream<String> line(String title, List<String> parts) {
+        return parts.isEmpty() ? Stream.empty() : Stream.of(title + String.join(", ", parts));
+    }
+
+    private static String describe(Usage usage) {
+        long mebibytes = usage.capacityBytes() >> 20;
+        return usage.percent() + " % of " + (mebibytes >= 4 << 10 ? (mebibytes >> 10) + " GiB" : mebibytes + " MiB");
+    }
+}

@@ -1,0 +1,40 @@
+package org.kingcobra.cli.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.model.Usage;
+
+class StorageLinesTest {
+    private static final long GIB = 1L << 30;
+
+    @Test
+    void aFaultyReplicaNeitherHidesAFullServiceNorInventsOne() {
+        SortedMap<Integer, SortedMap<String, Usage>> reports = new TreeMap<>();
+        for (int id = 0; id < 3; id++) {
+            reports.put(id, new TreeMap<>(Map.of("orders", new Usage(4 * GIB, 8 * GIB), "idle", new Usage(0, GIB))));
+        }
+        reports.put(
+                3,
+                ImmutableSortedMap.of(
+                        "orders",
+                        new Usage(0, 0),
+                        "ghost",
+                        new Usage(GIB, GIB),
+                        ReplicaMetrics.FILE_SYSTEM,
+                        new Usage(9 * GIB, 10 * GIB)));
+        assertEquals(
+                List.of(
+                        "stored: orders 50 % of 8 GiB",
+                        "disks: replica 3 90 % of 10 GiB",
+                        "replica 3: its disk is 90 % full. Enlarge it.",
+                        "orders: 50 % full, and one client alone gets about half. See docs/explanation/state-on-disk.md."),
+                StorageLines.of(reports));
+    }
+}
