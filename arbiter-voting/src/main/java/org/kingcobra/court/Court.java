@@ -163,7 +163,7 @@ public final class Court implements StandingRegistry, MarketCourt {
                             accused.evidence(),
                             Optional.empty()),
                     call);
-        } else if (accused.owner().equals(rules.authority())) {
+        } else if (actsAsAuthority(accused.owner(), call)) {
             String observed = "its readings kept missing the agreed region of the channel " + accused.channel()
                     + ", up to round " + accused.round();
             verdicts.alarm(
@@ -171,6 +171,17 @@ public final class Court implements StandingRegistry, MarketCourt {
                     new Verdict.Alarm(ContractScore.TEST.thresholdBits(), observed),
                     call);
         }
+    }
+
+    /** A key that governs the group alone needs no proposal for its channels. */
+    private boolean actsAsAuthority(ClientId key, Invocation call) {
+        return key.equals(rules.authority())
+                || (rules.authority().equals(ClientId.AUTHORITY)
+                        && call.context()
+                                .configurations()
+                                .flatMap(chain -> chain.newest().authority())
+                                .filter(held -> held.isMetBy(List.of(key)))
+                                .isPresent());
     }
 
     @Override

@@ -10,7 +10,8 @@ import org.kingcobra.bft.model.ClientId;
  * The settings of a court. They are part of the group's configuration, so they are equal on all replicas and never
  * change.
  *
- * @param authority the key that enrols arbiters and lifts sentences. Sensor alarms count only in its channels
+ * @param authority enrols arbiters and lifts sentences: {@link ClientId#AUTHORITY} for that of the group, or one key.
+ *     Sensor alarms count only in its channels
  * @param arbiters the first roll
  * @param bond the amount that a member locks, in the ledger's unit of value
  * @param feePerSeat the amount that a party pays for each seat of a panel

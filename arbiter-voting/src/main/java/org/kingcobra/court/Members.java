@@ -52,8 +52,7 @@ final class Members {
             members.put(arbiter, new Member("arbiter " + (roll.size() + 1), 0));
             roll.put(arbiter, Attendance.NEVER);
         }
-        Definition authority = service.guardedBy(
-                call -> call.require(call.client().equals(rules.authority()), CourtStatus.NOT_THE_AUTHORITY));
+        Definition authority = service.governedBy(rules.authority(), CourtStatus.NOT_THE_AUTHORITY);
         service.action(Join.class, this::join);
         service.command(Leave.class, this::leave);
         authority.action(Enrol.class, this::enrol);

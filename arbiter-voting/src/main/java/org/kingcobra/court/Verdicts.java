@@ -64,10 +64,7 @@ final class Verdicts {
         ofStrangers = service.map("convictions-of-strangers", Long.class, Done.class);
         proven = service.map("proven", Digest.class, Done.class);
         lifts = service.map("lifts", Long.class, Lifted.class);
-        service.command(Lift.class, (lift, call) -> {
-            call.require(call.client().equals(authority), CourtStatus.NOT_THE_AUTHORITY);
-            return lift(lift, call);
-        });
+        service.governedBy(authority, CourtStatus.NOT_THE_AUTHORITY).command(Lift.class, this::lift);
         service.query(
                 LookUpVerdict.class,
                 query -> convictions

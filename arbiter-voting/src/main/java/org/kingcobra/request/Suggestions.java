@@ -15,16 +15,16 @@ import org.kingcobra.request.MarketCommands.MakeSuggestion;
 import org.kingcobra.request.MarketCommands.Suggestion;
 import org.kingcobra.request.MarketEvents.Removal;
 
-/** An inbox for people. Any client may make a suggestion, and one key decides. */
+/** An inbox for people. Any client may make a suggestion, and the authority decides. */
 final class Suggestions {
-    private final ServiceCell<ClientId> authority;
+
     private final ServiceCell<Long> made;
     private final LeasedMap<Long, Suggestion> open;
     /** Holds only the newest ones. */
     private final ServiceMap<Long, Suggestion> decided;
 
     Suggestions(Definition service, ClientId authority) {
-        this.authority = service.cell("suggestion-authority", ClientId.class, authority);
+
         made = service.cell("suggestions-made", Long.class, 0L);
         open = service.leasedMap(
                 "suggestions-open",
@@ -34,7 +34,7 @@ final class Suggestions {
                 (ended, call) -> MarketEvents.removed(Removal.Kind.SUGGESTION, ended.key(), ended.owner(), call));
         decided = service.map("suggestions-decided", Long.class, Suggestion.class);
         service.command(MakeSuggestion.class, this::make);
-        service.action(DecideSuggestion.class, this::decide);
+        service.governedBy(authority, MarketStatus.NOT_THE_AUTHORITY).action(DecideSuggestion.class, this::decide);
         service.query(ListSuggestions.class, this::list);
     }
 
@@ -46,7 +46,7 @@ final class Suggestions {
     }
 
     private void decide(DecideSuggestion command, Invocation call) {
-        call.require(call.client().equals(authority.get()), MarketStatus.NOT_THE_AUTHORITY);
+
         call.require(command.number() <= made.get(), MarketStatus.SUGGESTION_UNKNOWN);
         Suggestion suggestion = open.require(command.number(), MarketStatus.SUGGESTION_ALREADY_DECIDED);
         Suggestion.State decision = command.accept() ? Suggestion.State.ACCEPTED : Suggestion.State.DECLINED;

@@ -119,15 +119,12 @@ final class ServiceBugs {
                         "a command uses up its own approvals only, so a spare one can later undo it",
                         in(
                                 "Approvals",
-                                "List.copyOf(byKey.view().keySet()).forEach(byKey::remove);",
-                                "approvers.forEach(key -> store(key, without(key, digest)));")),
+                                "other.command().request().isPresent()",
+                                "other.number() != proposal.number()")),
                 bug(
-                        "registrar-sets-the-policy",
-                        "the registrar may also change the client policy",
-                        in(
-                                "CoreCommands",
-                                "(command.hasPermit() || command.hasRevoke())",
-                                "(command.hasPermit() || command.hasRevoke() || command.hasClientPolicy())")),
+                        "party-edits-anothers-client",
+                        "a party alone may permit and revoke the clients of other parties",
+                        in("PermittedClients", "known.party().equals(party)", "true")),
                 bug(
                         "reply-of-another-history-convicts",
                         "a reply is judged without a look at its history",

@@ -84,8 +84,9 @@ class ArchitectureTest {
             state: wire
             membership: crypto state wire
             schema: state
-            bft: crypto membership schema state
-            admin: bft crypto membership state
+            signer: crypto
+        bft: crypto membership schema signer state
+            admin: bft crypto membership schema state
             store: schema state
             typed: bft schema state store text
             service: bft schema state store typed
@@ -107,7 +108,7 @@ class ArchitectureTest {
             net: bft crypto wire
             runtime: backup bft client crypto execution log membership message net order pool replica state transfer verify wire
             embedded: bft client crypto execution membership net replica runtime state
-            remote: backup bft client crypto embedded execution log membership message net order replica runtime state wire
+            remote: backup bft client crypto embedded execution log membership message net order replica runtime signer state wire
             bftsmart: bft client crypto embedded execution membership replica runtime
             """;
 

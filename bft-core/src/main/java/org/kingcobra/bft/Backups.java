@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -71,6 +73,7 @@ public final class Backups {
      * The folder, addresses and rules of a recovered group on several machines, as for {@link GroupConfig#create}.
      *
      * @param folder gets {@code group.yaml}, and a key file and a folder {@code replica-N} for each replica
+     * @param replicas empty keeps the voters and standbys of the newest configuration that the source knows
      * @param rules empty keeps those of the old group
      */
     public record NewGroup(Path folder, List<Address> replicas, Optional<GroupConfig.Rules> rules) {
@@ -155,7 +158,8 @@ public final class Backups {
     }
 
     /**
-     * Founds a group on several machines on an old one's state. It keeps the authority, the client policy, and the names and
+     * Founds a group of one owner on an old one's state, and makes all its replicas' keys.
+     * It keeps the authority, the client policy, and the names and
      * settings of the old {@code group.yaml}. Clients keep their keys, and move by getting the new file.
      *
      * @param from a backup, one replica's folder, or a folder that holds several. It is only read
@@ -165,6 +169,45 @@ public final class Backups {
      */
     public static Recovery recover(Path from, OldGroup old, NewGroup successor, Mount... mounts) throws IOException {
         return Replicas.load(Provider.class).recover(from, old, successor, List.of(mounts));
+    }
+
+    /**
+     * Rebuilds a lost group's state for one party, as each party does for itself. Nothing is written.
+     *
+     * @param from as for {@link #recover}. All parties need the same last batch, so they share one backup
+     * @param old the party's own newest {@code group.yaml}, against which the source is verified
+     * @param parties new cards, whose replicas have new keys
+     * @throws IOException if the source is damaged or of another group, or the mounts or the cards do not fit it
+     */
+    public static Rebuilt rebuild(
+            Path from, GroupConfig old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)
+            throws IOException {
+        return Replicas.load(Provider.class).rebuild(from, old, parties, rules, List.of(mounts));
+    }
+
+    /** One party's own copy of a recovered group, which still lacks the consents. It is not thread-safe. */
+    public interface Rebuilt {
+        /** The new group and its state. Parties that agree have the same genesis. */
+        Recovery recovery();
+
+        /** The newest authority of the lost group. Compare the cards with it before you consent: anybody can make a card in any name. */
+        Authority oldAuthority();
+
+        /**
+         * Signs the successor. Sign only one for each lost group, or two groups may give out the same coins.
+         *
+         * @param key the party's key in the lost group, or the key on its card if it has none
+         * @throws IllegalArgumentException if the keys are not those of one party
+         */
+        Consent consent(Identity key, Identity replicaKey);
+
+        /**
+         * Checks the consents, and then writes the folder {@code replica-N} of the party's replica, and {@code group.yaml}.
+         *
+         * @throws IllegalArgumentException if a consent is wrong or repeated, or they are too few. Nothing is written then
+         * @throws IOException if the folder holds a group already, or cannot be written
+         */
+        GroupConfig complete(List<Consent> consents, ClientId replicaKey, Path folder) throws IOException;
     }
 
     /** The library's implementation of this class. It is looked up as a service, so the API imports no internals. */
@@ -198,5 +241,13 @@ public final class Backups {
          * @throws IOException as that method does
          */
         Recovery recover(Path from, OldGroup old, NewGroup successor, List<Mount> mounts) throws IOException;
+
+        /**
+         * Implements {@link Backups#rebuild}.
+         *
+         * @throws IOException as that method does
+         */
+        Rebuilt rebuild(Path from, GroupConfig old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
+                throws IOException;
     }
 }

@@ -80,6 +80,20 @@ public interface Context {
         return OptionalInt.empty();
     }
 
+    /** The party that holds a key, or has permitted it. It is empty for any other key, and in a group of one owner. */
+    default Optional<String> partyOf(ClientId key) {
+        return Optional.empty();
+    }
+
+    /**
+     * Opens a {@link Proposal} of the client to run a {@link NamedRequest} as {@link ClientId#AUTHORITY}.
+     *
+     * @return the request's reply if this key's approval suffices, {@link CoreStatus#APPROVAL_RECORDED}, or a refusal
+     */
+    default Reply propose(ByteString request) {
+        return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
+    }
+
     /** The group's configurations, as far as they are ordered. Empty where the service runs without a group. */
     default Optional<ConfigurationChain> configurations() {
         return Optional.empty();

@@ -10,6 +10,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param number counts the group's convictions, from 1
  * @param replica the id that the key had
  * @param key the convicted key. A later holder of the same id is not convicted
+ * @param party the party that ran the replica; empty in a group of one owner
  * @param offence the kind of proof
  * @param offenceSequence the batch that the false statement names
  * @param accuser the client or replica that submitted the proof
@@ -22,6 +23,7 @@ public record Conviction(
         long number,
         int replica,
         ClientId key,
+        String party,
         ReplicaFault.Kind offence,
         long offenceSequence,
         ClientId accuser,
@@ -35,6 +37,11 @@ public record Conviction(
      * @param reason the authority's own words. Escape them before you show them
      */
     public record Lift(long sequence, Instant time, String reason) {}
+
+    /** The replica in words, such as "replica 2 of acme". */
+    public String describeReplica() {
+        return "replica " + replica + (party.isEmpty() ? "" : " of " + party);
+    }
 
     /** The offence in words, to follow the subject "replica N". */
     public String describeOffence() {

@@ -62,10 +62,13 @@ public enum CoreStatus implements Status {
     CLIENT_NOT_PERMITTED(20),
     /** The service cannot switch to this version; the result says why. */
     UPGRADE_REFUSED(25),
-    /** The approval was recorded. The command takes effect when more keys of the authority send it; the result says how many. */
+    /** The approval was recorded. The command takes effect when more keys of the authority approve; the result names its proposal. */
     APPROVAL_RECORDED(30),
     /** The authority's command names another configuration than the newest; the result says which that is. */
     CONFIGURATION_CHANGED(31),
+
+    /** The command can neither open nor approve a proposal; the result says why. */
+    PROPOSAL_REFUSED(32),
 
     /**
      * The evidence convicts no replica, or only a convicted one; the result says why. The accuser is not blamed for
@@ -82,6 +85,9 @@ public enum CoreStatus implements Status {
     INDEX_NOT_READY(43),
     /** The command would store a key of more than 2 KiB in a map or an index. */
     KEY_TOO_LONG(44),
+
+    /** The service does not let this client read the events of this type and subject. */
+    NOT_A_READER(45),
     /**
      * The client's records are neither an older nor a newer version of the group's, so the request was not executed. The
      * result has the group's types, and a typed call names the difference.

@@ -32,10 +32,11 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
     /**
      * One replica of the newest configuration.
      *
+     * @param party the party that runs it; empty in a group of one owner
      * @param isConvicted whether its key has a conviction that was not lifted
      * @param isSkipped whether the rotation of leaders leaves it out. At most f voters are skipped
      */
-    public record Entry(int id, ClientId key, Role role, boolean isConvicted, boolean isSkipped) {}
+    public record Entry(int id, ClientId key, String party, Role role, boolean isConvicted, boolean isSkipped) {}
 
     public FaultRecord {
         replicas = List.copyOf(replicas);

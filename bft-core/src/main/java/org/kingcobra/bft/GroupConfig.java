@@ -5,25 +5,19 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.crypto.KeyFiles;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A group on several machines, as its {@code group.yaml} describes it (docs/how-to/run-a-group.md). It holds no secret.
@@ -33,10 +27,11 @@ import org.slf4j.LoggerFactory;
  * @param rules the limits that must be equal at all replicas
  * @param addresses the replicas' addresses, by replica id
  * @param clients public keys by name, for tools. The list grants no access
- * @param services settings from which tools make the services. The library does not read them
+ * @param services settings from which tools make the services. The id of a group of parties covers them
  * @param keyFolder where the key files are; at first the folder of {@code group.yaml}
  * @param history the only history that replicas and clients accept. With it, replicas on empty folders wait for their
  *     peers instead of beginning another one. {@link GroupStatus#history()} names it once the group has started
+ * @param succession in a recovered group, the proof that it continues its predecessor
  */
 public record GroupConfig(
         Genesis genesis,
@@ -46,7 +41,8 @@ public record GroupConfig(
         SortedMap<String, ClientId> clients,
         SortedMap<String, String> services,
         Path keyFolder,
-        Optional<Digest> history) {
+        Optional<Digest> history,
+        Optional<Succession> succession) {
     /** The usual name of the configuration file. */
     public static final String FILE_NAME = "group.yaml";
 
@@ -55,9 +51,6 @@ public record GroupConfig(
 
     /** The environment variable with the password of the key files. Without it, file permissions alone protect them. */
     public static final String PASSWORD_VARIABLE = "KINGCOBRA_KEY_PASSWORD";
-
-    private static final String BUILT_IN_PASSWORD = "kingcobra";
-    private static final Logger LOG = LoggerFactory.getLogger(GroupConfig.class);
 
     /**
      * Limits that decide which operations a batch executes. They never change in a group.
@@ -111,7 +104,7 @@ public record GroupConfig(
     /**
      * Checks and copies the settings.
      *
-     * @throws IllegalArgumentException if the rules or the chain do not belong to the genesis, or the addresses are
+     * @throws IllegalArgumentException if the rules, chain, settings or succession do not belong to the genesis, or the addresses are
      *     empty, repeated, or under an invalid replica id
      */
     public GroupConfig {
@@ -132,6 +125,17 @@ public record GroupConfig(
                 addresses);
         clients = ImmutableSortedMap.copyOf(clients);
         services = ImmutableSortedMap.copyOf(services);
+        Charter charter = genesis.charter();
+        checkArgument(
+                charter.parties().isEmpty() || charter.settings().equals(services),
+                "expected the settings on which the parties have agreed: they cannot be changed");
+        checkArgument(
+                charter.origin().equals(succession.map(Succession::origin)),
+                "expected the succession that the group id covers");
+        checkArgument(
+                succession.isEmpty() || history.equals(Optional.of(genesis.groupId())),
+                "expected the history that begins with the recovered state");
+        succession.ifPresent(proof -> proof.check(genesis.groupId()));
     }
 
     /** A group that may begin any history. */
@@ -143,7 +147,7 @@ public record GroupConfig(
             SortedMap<String, ClientId> clients,
             SortedMap<String, String> services,
             Path keyFolder) {
-        this(genesis, chain, rules, addresses, clients, services, keyFolder, Optional.empty());
+        this(genesis, chain, rules, addresses, clients, services, keyFolder, Optional.empty(), Optional.empty());
     }
 
     /** As {@link #create(Path, List, Rules)}, for replicas with a heap of at least 2 GiB. */
@@ -183,79 +187,24 @@ public record GroupConfig(
         Replicas.network().save(this, file);
     }
 
-    /**
-     * The file {@code NAME.p12} in the key folder.
-     *
-     * @throws IllegalArgumentException if the name has other characters than letters, digits, {@code _}, {@code .} and
-     *     {@code -}
-     */
+    /** As {@link KeyFolder#keyFile}, in the key folder. */
     public Path keyFile(String name) {
-        checkArgument(name.matches("\\w[\\w.-]*"), "expected a name of letters, digits and hyphens, got '%s'", name);
-        return keyFolder.resolve(name + ".p12");
+        return keys().keyFile(name);
     }
 
-    /**
-     * Reads a {@link #keyFile}.
-     *
-     * @throws GroupStartException if it is missing or the password is wrong
-     */
+    /** As {@link KeyFolder#identity}, in the key folder. */
     public Identity identity(String name) {
-        try {
-            Identity identity = readKey(keyFile(name));
-            passwordWarning(name).ifPresent(LOG::warn);
-            return identity;
-        } catch (KeyFiles.KeyFileException e) {
-            throw new GroupStartException(String.valueOf(e.getMessage()), e);
-        }
+        return keys().identity(name);
     }
 
-    /**
-     * Writes a new {@link #keyFile}.
-     *
-     * @throws GroupStartException if it exists or cannot be written
-     */
+    /** As {@link KeyFolder#saveIdentity}, in the key folder. */
     public void saveIdentity(String name, Identity identity) {
-        try {
-            KeyFiles.write(keyFile(name), identity, password());
-            try (FileChannel written = FileChannel.open(keyFile(name), StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
-        } catch (KeyFiles.KeyFileException | IOException e) {
-            throw new GroupStartException(String.valueOf(e.getMessage()), e);
-        }
+        keys().saveIdentity(name, identity);
     }
 
-    /** The warning for a key file that is read or written without a password of its own; empty if there is one. */
-    public Optional<String> passwordWarning(String name) {
-        return Arrays.equals(password(), BUILT_IN_PASSWORD.toCharArray())
-                ? Optional.of(keyFile(name) + " has no password of its own, so anybody with a copy can sign with it."
-                        + " Set one with 'keytool -storepasswd -storepass " + BUILT_IN_PASSWORD
-                        + " -keystore FILE', and pass it in "
-                        + PASSWORD_VARIABLE)
-                : Optional.empty();
-    }
-
-    /** If no password is set, this also tries the empty one, which a file of another tool may have. */
-    private static Identity readKey(Path file) throws KeyFiles.KeyFileException {
-        try {
-            return KeyFiles.read(file, password());
-        } catch (KeyFiles.KeyFileException refused) {
-            if (Arrays.equals(password(), BUILT_IN_PASSWORD.toCharArray())) {
-                try {
-                    return KeyFiles.read(file, new char[0]);
-                } catch (KeyFiles.KeyFileException e) {
-                    refused.addSuppressed(e);
-                }
-            }
-            throw refused;
-        }
-    }
-
-    private static char[] password() {
-        return Optional.ofNullable(System.getenv(PASSWORD_VARIABLE))
-                .filter(given -> !given.isEmpty())
-                .orElse(BUILT_IN_PASSWORD)
-                .toCharArray();
+    /** The keys in the key folder. */
+    public KeyFolder keys() {
+        return new KeyFolder(keyFolder);
     }
 
     /** A copy in which one replica has this address. */
@@ -267,31 +216,35 @@ public record GroupConfig(
 
     /** A copy with these addresses, by replica id. */
     public GroupConfig withAddresses(Map<Integer, Address> byReplica) {
-        return new GroupConfig(genesis, chain, rules, new TreeMap<>(byReplica), clients, services, keyFolder, history);
+        return new GroupConfig(
+                genesis, chain, rules, new TreeMap<>(byReplica), clients, services, keyFolder, history, succession);
     }
 
     /** A copy with another chain of this group's configurations. */
     public GroupConfig withChain(ConfigurationChain known) {
-        return new GroupConfig(genesis, known, rules, addresses, clients, services, keyFolder, history);
+        return new GroupConfig(genesis, known, rules, addresses, clients, services, keyFolder, history, succession);
     }
 
     /** A copy with these named client keys. */
     public GroupConfig withClients(Map<String, ClientId> byName) {
-        return new GroupConfig(genesis, chain, rules, addresses, new TreeMap<>(byName), services, keyFolder, history);
+        return new GroupConfig(
+                genesis, chain, rules, addresses, new TreeMap<>(byName), services, keyFolder, history, succession);
     }
 
     /** A copy with these settings of services. */
     public GroupConfig withServices(Map<String, String> settings) {
-        return new GroupConfig(genesis, chain, rules, addresses, clients, new TreeMap<>(settings), keyFolder, history);
+        return new GroupConfig(
+                genesis, chain, rules, addresses, clients, new TreeMap<>(settings), keyFolder, history, succession);
     }
 
     /** A copy that reads its key files from another folder. */
     public GroupConfig withKeyFolder(Path folder) {
-        return new GroupConfig(genesis, chain, rules, addresses, clients, services, folder, history);
+        return new GroupConfig(genesis, chain, rules, addresses, clients, services, folder, history, succession);
     }
 
     /** A copy that accepts only this history. */
     public GroupConfig withHistory(Digest only) {
-        return new GroupConfig(genesis, chain, rules, addresses, clients, services, keyFolder, Optional.of(only));
+        return new GroupConfig(
+                genesis, chain, rules, addresses, clients, services, keyFolder, Optional.of(only), succession);
     }
 }

@@ -23,6 +23,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
     /**
      * The status of one member.
      *
+     * @param party the party that runs it; empty in a group of one owner
      * @param votes whether the replica counts towards quorums. A newly added replica does not, nor does a standby
      * @param isStandby whether it waits to replace a convicted voter
      * @param health as its {@code /readyz} answers, unless the reports of the others show that it lags, is split from
@@ -33,6 +34,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
     public record MemberStatus(
             int id,
             ClientId key,
+            String party,
             String address,
             boolean votes,
             boolean isStandby,

@@ -54,7 +54,7 @@ final class TextGroup implements AutoCloseable {
         }));
         GroupOptions options = GroupOptions.DEFAULT
                 .withManualClock(() -> 1_000 * NOW_MILLIS)
-                .withGenesis(genesis.nonce(), replicas)
+                .withGenesis(genesis.nonce(), replicas).withAuthority(Identities.wellKnown("authority").id())
                 .withClient(ClientOptions.DEFAULT.withTimeouts(60_000, 60_000))
                 .withSettings(GroupOptions.EngineSettings.DEFAULT.withLeaderTimeoutMillis(60_000));
         group = Replicas.embedded(4, options, mounts.toArray(Mount[]::new));

@@ -103,7 +103,8 @@ public final class Ledger implements Service, StakeRegistry {
                 // These payloads can never succeed, so the payer may safely choose other coins under the same id.
                 LedgerStatus.HOP_GONE_BY,
                 LedgerStatus.ALREADY_TRANSFERRED);
-        service.command(Mint.class, balancing(new Minting(state)::mint));
+        service.governedBy(configuration.mint(), LedgerStatus.NOT_THE_MINT)
+                .command(Mint.class, balancing(new Minting(state)::mint));
         service.command(Retire.class, balancing(reaper::retire));
         service.command(Reap.class, (reap, call) -> reaper.reap());
         service.command(OpenEscrow.class, balancing(escrowCommands::hold));

@@ -13,7 +13,7 @@ import org.kingcobra.mac.internal.ledger.Coins;
  * The settings of a ledger, which never change. They are part of its state root, so replicas with different settings
  * notice at once. Each constructor throws an {@link IllegalArgumentException} for a value outside its range.
  *
- * @param mint the only identity that issues coins
+ * @param mint {@link ClientId#AUTHORITY} if the group's authority issues the coins, or the one key that does
  * @param supplyCap the most value that may exist at a time; retired coins do not count
  * @param denominations the 1 to {@value #DENOMINATIONS_MAX} values that a coin may have, ascending
  * @param budget the limits on the memory that holders can use in the replicas

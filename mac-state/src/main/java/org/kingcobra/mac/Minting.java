@@ -4,7 +4,6 @@ import static org.kingcobra.bft.model.Invariants.check;
 
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
@@ -25,7 +24,7 @@ final class Minting {
 
     Minted mint(Mint mint, Invocation call) {
         Ordered command = call.ordered();
-        check(mint, call.client()).orRefuse();
+        check(mint).orRefuse();
         int first = state.coins.count() + 1;
         ProofOfWork work = state.configuration.proofOfWork();
         if (work.digits() > 0 && !work.isProved(mint, state.group(command), first, state.work)) {
@@ -47,10 +46,7 @@ final class Minting {
         return new Minted(new CoinId(first), mint.count());
     }
 
-    private LedgerStatus check(Mint mint, ClientId signer) {
-        if (!signer.equals(state.configuration.mint())) {
-            return LedgerStatus.NOT_THE_MINT;
-        }
+    private LedgerStatus check(Mint mint) {
         if (mint.count() < 1 || mint.count() > COINS_MAX) {
             return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
         }

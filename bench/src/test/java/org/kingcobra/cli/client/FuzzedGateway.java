@@ -21,7 +21,7 @@ public final class FuzzedGateway {
             throw new AssertionError(e);
         }
         TextClient.ReplyLine reply =
-                group.get().as(line.size() % 2 == 0 ? "mint" : "authority").answer(line, 0);
+                group.get().as(line.size() % 2 == 0 ? "alice" : "authority").answer(line, 0);
         assertEquals(1, reply.text().lines().count(), reply.text());
         assertNotEquals(TextReply.Kind.UNKNOWN, reply.kind(), reply.text());
         return reply.kind() == TextReply.Kind.OK;

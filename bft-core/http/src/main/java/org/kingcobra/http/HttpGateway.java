@@ -12,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -204,9 +203,8 @@ public final class HttpGateway implements AutoCloseable {
          */
         public HttpGateway start(Client client) throws IOException {
             checkAccess();
-            String key = HexFormat.of().formatHex(client.id().key().toByteArray());
             checkArgument(
-                    group.isEmpty() || !key.equals(group.get().services().get(GroupConfig.AUTHORITY)),
+                    group.isEmpty() || !group.get().chain().newest().isAuthorityKey(client.id()),
                     "every HTTP caller would act as the authority: give the gateway another key");
             List<String> named = services;
             boolean commands = servesCommands;

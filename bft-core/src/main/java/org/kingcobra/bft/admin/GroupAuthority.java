@@ -3,14 +3,18 @@ package org.kingcobra.bft.admin;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.membership.Authority;
@@ -22,6 +26,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 
@@ -32,8 +37,8 @@ import org.kingcobra.bft.state.MalformedStateException;
  * <p>A refusal is a {@link Reply.CommandFailedException} with the reason. A change that takes longer than the timeout
  * is an {@link IllegalStateException}, and may still take effect. An interrupt is a {@link CancellationException}.
  *
- * <p>Where the {@link Authority} needs k keys, k key holders make the same call, each with a client of their own. The first
- * k-1 calls end in a {@link MoreApprovalsNeededException}, and the last one makes the change.
+ * <p>Where the {@link Authority} needs k keys, a call opens a {@link Proposal}, and ends in a {@link MoreApprovalsNeededException}.
+ * The other holders read the {@link #proposals} and {@link #approve} it, each with a client of their own.
  */
 public final class GroupAuthority {
     private static final Duration USUAL_TIMEOUT = Duration.ofMinutes(5);
@@ -42,8 +47,9 @@ public final class GroupAuthority {
     private final Client client;
     private final Duration timeout;
     private final OptionalLong expectedConfiguration;
+    private final String operator;
 
-    /** The group has recorded this key's approval, and has changed nothing yet. The message says how many keys have approved. */
+    /** The group has recorded this key's approval, and has changed nothing yet. The message names the proposal. */
     public static final class MoreApprovalsNeededException extends RuntimeException {
         MoreApprovalsNeededException(String message) {
             super(message);
@@ -57,10 +63,11 @@ public final class GroupAuthority {
 
     /** As {@link #GroupAuthority(Client)}, with another timeout for each change. */
     public GroupAuthority(Client client, Duration timeout) {
-        this(client, timeout, OptionalLong.empty());
+        this(client, timeout, OptionalLong.empty(), "");
     }
 
-    private GroupAuthority(Client client, Duration timeout, OptionalLong expectedConfiguration) {
+    private GroupAuthority(Client client, Duration timeout, OptionalLong expectedConfiguration, String operator) {
+        this.operator = operator;
         this.client = client;
         this.timeout = timeout;
         this.expectedConfiguration = expectedConfiguration;
@@ -71,7 +78,52 @@ public final class GroupAuthority {
      * refused with {@link CoreStatus#CONFIGURATION_CHANGED}. Without this call, a command names the configuration in force.
      */
     public GroupAuthority expecting(long configuration) {
-        return new GroupAuthority(client, timeout, OptionalLong.of(configuration));
+        return new GroupAuthority(client, timeout, OptionalLong.of(configuration), operator);
+    }
+
+    /** The same authority, whose added and replaced replicas this party runs. Without this call, a replaced one keeps its party. */
+    public GroupAuthority runBy(String party) {
+        return new GroupAuthority(client, timeout, expectedConfiguration, party);
+    }
+
+    /** The commands that wait for approvals, oldest first. */
+    public List<Proposal> proposals() {
+        List<Proposal> all = new ArrayList<>();
+        List<Proposal> page;
+        do {
+            ByteString query = AuthorityCommands.proposalsAfter(
+                    all.isEmpty() ? 0 : Iterables.getLast(all).number());
+            page = decode(RecordCodec.of(Proposal.Listing.class), client.read(AuthorityCommands.TAG, query))
+                    .proposals();
+        } while (all.addAll(page));
+        return List.copyOf(all);
+    }
+
+    /**
+     * Approves a proposal. The signature covers its number and its command, so it can count for nothing else.
+     *
+     * @return the command's reply, if this was the last approval that it needed
+     */
+    public Reply approve(Proposal proposal) {
+        Reply reply =
+                expecting(proposal.configuration()).order(proposal.command().approving(proposal.number()));
+        boolean namesConfiguration =
+                proposal.command().request().isEmpty() && !reply.result().isEmpty();
+        if (namesConfiguration) {
+            awaitBegin(decode(Codec.LONG, reply));
+        }
+        return reply;
+    }
+
+    /**
+     * Proposes that any typed command runs as {@link ClientId#AUTHORITY}. So the parties can own coins or a channel together.
+     * A governed command needs only {@link Client#call}.
+     *
+     * @param request from {@link org.kingcobra.bft.NamedRequest#payloadOf}
+     * @return the command's reply, if one approval suffices
+     */
+    public Reply proposeRequest(ByteString request) {
+        return order(AuthorityCommands.request(request));
     }
 
     /**
@@ -82,7 +134,7 @@ public final class GroupAuthority {
      * @throws IllegalArgumentException if the key is not a valid Ed25519 public key
      */
     public Configuration add(int replicaId, ClientId key, String address) {
-        return change(AuthorityCommands.add(replicaId, usable(key), address));
+        return change(AuthorityCommands.add(replicaId, usable(key), address).runBy(operator));
     }
 
     /**
@@ -90,7 +142,8 @@ public final class GroupAuthority {
      * with lower ids go first. {@link #remove} takes it off the list.
      */
     public Configuration addStandby(int replicaId, ClientId key, String address) {
-        return change(AuthorityCommands.addStandby(replicaId, usable(key), address));
+        return change(
+                AuthorityCommands.addStandby(replicaId, usable(key), address).runBy(operator));
     }
 
     /**
@@ -115,7 +168,8 @@ public final class GroupAuthority {
      * @throws IllegalStateException if the replacement was withdrawn or undone, or did not begin within the timeout
      */
     public Configuration replace(int replicaId, ClientId key, String address) {
-        long number = propose(AuthorityCommands.replace(replicaId, usable(key), address));
+        long number = propose(
+                AuthorityCommands.replace(replicaId, usable(key), address).runBy(operator));
         Configuration changed;
         try {
             changed = awaitBegin(number);
@@ -173,12 +227,12 @@ public final class GroupAuthority {
         order(AuthorityCommands.serve(policy));
     }
 
-    /** Puts a client on the list. The policy's registrar may do this too. */
+    /** Puts a client on the list. A party does this alone and within its quota, and the key then belongs to that party. */
     public void permit(ClientId key) {
         order(AuthorityCommands.permit(key));
     }
 
-    /** Takes a client off the list; refused if it is not there. The policy's registrar may do this too. */
+    /** Takes a client off the list; refused if it is not there. A party revokes its own clients alone. */
     public void revoke(ClientId key) {
         order(AuthorityCommands.revoke(key));
     }

@@ -3,11 +3,19 @@ package org.kingcobra.bft.membership;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.protobuf.ByteString;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.state.Codec;
 
 /**
  * The keys that govern a group: a command takes effect when {@code threshold} of them have approved it
@@ -15,15 +23,20 @@ import org.kingcobra.bft.model.ClientId;
  *
  * @param keys 1 to {@value #KEYS_MAX} different public keys; they are kept in ascending order
  * @param threshold from 1 to the number of keys
+ * @param parties the name of the party that holds each key; empty if all keys have one owner
  */
-public record Authority(List<ClientId> keys, int threshold) {
+public record Authority(List<ClientId> keys, int threshold, SortedMap<ClientId, String> parties) {
     /** The most keys of an authority. */
     public static final int KEYS_MAX = 16;
+
+    /** The authority's encoding in a command. */
+    public static final Codec<Authority> CODEC =
+            Codec.message(AuthorityProto.parser(), Authority::encode, Authority::decode);
 
     /**
      * Sorts and checks the keys.
      *
-     * @throws IllegalArgumentException if a key is repeated, or a number is out of range
+     * @throws IllegalArgumentException if a key or a name is repeated, a name is malformed, or a number is out of range
      */
     public Authority {
         keys = ImmutableList.sortedCopyOf(keys);
@@ -38,9 +51,31 @@ public record Authority(List<ClientId> keys, int threshold) {
                 "expected a threshold from 1 to %s, got %s",
                 keys.size(),
                 threshold);
+        parties = ImmutableSortedMap.copyOf(parties);
+        checkArgument(
+                parties.isEmpty()
+                        || (List.copyOf(parties.keySet()).equals(keys)
+                                && parties.values().stream()
+                                                .filter(Charter::isName)
+                                                .distinct()
+                                                .count()
+                                        == keys.size()),
+                "expected a different party for each key, named by at most 32 lower-case letters, digits and hyphens");
     }
 
-    /** One key that acts alone. A group begins with such an authority. */
+    /** The keys of one owner. */
+    public Authority(List<ClientId> keys, int threshold) {
+        this(keys, threshold, ImmutableSortedMap.of());
+    }
+
+    /** Parties with one key each, of which {@code threshold} must approve. */
+    public static Authority ofParties(Map<String, ClientId> keysByName, int threshold) {
+        SortedMap<ClientId, String> names = new TreeMap<>();
+        keysByName.forEach((name, key) -> names.put(key, name));
+        return new Authority(List.copyOf(keysByName.values()), threshold, names);
+    }
+
+    /** One key that acts alone. */
     public static Authority of(ClientId key) {
         return new Authority(List.of(key), 1);
     }
@@ -59,16 +94,28 @@ public record Authority(List<ClientId> keys, int threshold) {
         return AuthorityProto.newBuilder()
                 .addAllKeys(keys.stream().map(ClientId::key).toList())
                 .setThreshold(threshold)
+                .addAllParties(parties.values())
                 .build();
     }
 
     static Authority decode(AuthorityProto encoded) {
-        return new Authority(encoded.getKeysList().stream().map(ClientId::new).toList(), encoded.getThreshold());
+        // The keys are copied, because a slice would keep its envelope in memory.
+        List<ClientId> keys = encoded.getKeysList().stream()
+                .map(key -> new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
+                .toList();
+        checkArgument(encoded.getPartiesCount() <= keys.size(), "expected a key for each party");
+        SortedMap<ClientId, String> parties = new TreeMap<>();
+        for (int i = 0; i < encoded.getPartiesCount(); i++) {
+            parties.put(keys.get(i), encoded.getParties(i));
+        }
+        return new Authority(keys, encoded.getThreshold(), parties);
     }
 
     @Override
     public String toString() {
-        return threshold + " of the keys "
-                + keys.stream().map(ClientId::abbreviated).collect(Collectors.joining(", "));
+        return !parties.isEmpty()
+                ? threshold + " of the parties " + String.join(", ", new TreeSet<>(parties.values()))
+                : threshold + " of the keys "
+                        + keys.stream().map(ClientId::abbreviated).collect(Collectors.joining(", "));
     }
 }

@@ -2,7 +2,9 @@ package org.kingcobra.bft.membership;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.LiftProto;
@@ -55,6 +57,41 @@ public final class AuthorityCommands {
 
         private Command(AuthorityCommandProto.Builder encoded) {
             this.encoded = encoded.build();
+        }
+
+        /**
+         * The command of a proposal.
+         *
+         * @throws IllegalArgumentException if the bytes are no command
+         */
+        public static Command decode(ByteString bytes) {
+            try {
+                return new Command(AuthorityCommandProto.parseFrom(bytes).toBuilder());
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalArgumentException("expected a command of the authority", e);
+            }
+        }
+
+        /** The approval of an open proposal. The group refuses it unless that proposal holds this very command. */
+        public Command approving(long proposal) {
+            return new Command(encoded.toBuilder().setProposal(proposal));
+        }
+
+        /** The same addition or replacement, of a replica that this party runs. */
+        public Command runBy(String party) {
+            return new Command(encoded.toBuilder()
+                    .setReconfigure(encoded.getReconfigure().toBuilder().setParty(party)));
+        }
+
+        /** The {@code NamedRequest} for a service, if this command holds one. */
+        public Optional<ByteString> request() {
+            return encoded.hasRequest() ? Optional.of(encoded.getRequest()) : Optional.empty();
+        }
+
+        /** The command in words, with all that it would change. */
+        @Override
+        public String toString() {
+            return CommandText.of(encoded);
         }
 
         /** The payload. The group refuses it unless its newest configuration has this number. */
@@ -139,6 +176,16 @@ public final class AuthorityCommands {
     public static Command upgrade(int tag, int version) {
         return new Command(AuthorityCommandProto.newBuilder()
                 .setUpgrade(UpgradeProto.newBuilder().setTag(tag).setVersion(version)));
+    }
+
+    /** Runs a {@code NamedRequest} as the client {@link ClientId#AUTHORITY}. */
+    public static Command request(ByteString payload) {
+        return new Command(AuthorityCommandProto.newBuilder().setRequest(payload));
+    }
+
+    /** Asks for the next open proposals, as a command or as a read. Only a key of the authority may. */
+    public static ByteString proposalsAfter(long number) {
+        return HostCommand.newBuilder().setProposalsAfter(number).build().toByteString();
     }
 
     /** Asks for the {@link MembershipStatus}. Any client may. */

@@ -6,6 +6,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.ConfigurationProto;
 import org.kingcobra.bft.internal.wire.SeatProto;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
@@ -34,16 +37,22 @@ public final class Configuration {
      * @param address {@code host:port}; empty if the deployment's own settings hold the address
      * @param votes false for a learner or a standby, which follows the group and counts towards no quorum
      * @param isStandby whether it waits to replace a convicted voter. A learner votes as soon as it has caught up
+     * @param party the party that runs it; empty in a group of one owner
      */
-    public record Member(ClientId key, String address, boolean votes, boolean isStandby) {
+    public record Member(ClientId key, String address, boolean votes, boolean isStandby, String party) {
+        /** The same replica as a voter. */
+        public Member asVoter() {
+            return new Member(key, address, /* votes= */ true, /* isStandby= */ false, party);
+        }
+
         /** A voter or a learner. */
         public Member(ClientId key, String address, boolean votes) {
-            this(key, address, votes, /* isStandby= */ false);
+            this(key, address, votes, /* isStandby= */ false, "");
         }
 
         /** A replica that waits to replace a convicted voter. */
         public static Member standby(ClientId key, String address) {
-            return new Member(key, address, /* votes= */ false, /* isStandby= */ true);
+            return new Member(key, address, /* votes= */ false, /* isStandby= */ true, "");
         }
 
         /**
@@ -52,6 +61,7 @@ public final class Configuration {
          * @throws IllegalArgumentException if a standby votes, or the address is too long or not visible ASCII
          */
         public Member {
+            checkArgument(party.isEmpty() || Charter.isName(party), "expected the name of a party");
             checkArgument(!votes || !isStandby, "expected a standby that does not vote");
             checkArgument(
                     address.length() <= ADDRESS_CHARACTERS_MAX && ADDRESS_CHARACTERS.matchesAllOf(address),
@@ -99,14 +109,27 @@ public final class Configuration {
 
     /** Configuration 0 of a group without an authority: these keys vote as replicas 0 to n-1. */
     public static Configuration first(List<ClientId> replicas) {
-        return first(replicas, List.of(), Optional.empty());
-    }
-
-    static Configuration first(List<ClientId> replicas, List<ClientId> standbys, Optional<Authority> authority) {
         TreeMap<Integer, Member> members = new TreeMap<>();
         replicas.forEach(key -> members.put(members.size(), new Member(key, "", true)));
-        standbys.forEach(key -> members.put(members.size(), Member.standby(key, "")));
-        return new Configuration(0, members, authority);
+        return new Configuration(0, members, Optional.empty());
+    }
+
+    static Configuration of(Genesis genesis) {
+        TreeMap<Integer, Member> members = new TreeMap<>();
+        for (ClientId key : genesis.replicas()) {
+            String party = Iterables.get(genesis.charter().operators(), members.size(), "");
+            members.put(members.size(), new Member(key, "", /* votes= */ true, /* isStandby= */ false, party));
+        }
+        genesis.standbys().forEach(key -> members.put(members.size(), Member.standby(key, "")));
+        return new Configuration(
+                0,
+                members,
+                Optional.of(genesis.authorityKeys())
+                        .filter(keys -> !keys.isEmpty())
+                        .map(keys -> new Authority(
+                                keys,
+                                genesis.authorityThreshold(),
+                                genesis.charter().parties())));
     }
 
     /** The configuration's number. That of the genesis is 0. */
@@ -117,6 +140,11 @@ public final class Configuration {
     /** The keys that may change the group while this is its newest configuration. Empty if the group never changes. */
     public Optional<Authority> authority() {
         return authority;
+    }
+
+    /** The parties of the authority, by their keys; empty in a group of one owner. */
+    public SortedMap<ClientId, String> parties() {
+        return authority.isPresent() ? authority.get().parties() : ImmutableSortedMap.of();
     }
 
     /** Whether the key is one of the authority's. */
@@ -176,7 +204,7 @@ public final class Configuration {
         Member holder = holder(standby).orElseThrow();
         TreeMap<Integer, Member> changed = new TreeMap<>(members);
         changed.remove(voter);
-        changed.put(standby, new Member(holder.key(), holder.address(), true));
+        changed.put(standby, holder.asVoter());
         return new Configuration(number + 1, changed, authority);
     }
 
@@ -214,6 +242,7 @@ public final class Configuration {
                 .setKey(holder.key().key())
                 .setAddress(holder.address())
                 .setVotes(holder.votes())
+                .setParty(holder.party())
                 .setIsStandby(holder.isStandby())));
         authority.ifPresent(present -> encoded.setAuthority(present.encode()));
         return encoded.build();
@@ -228,7 +257,8 @@ public final class Configuration {
                             new ClientId(member.getKey()),
                             member.getAddress(),
                             member.getVotes(),
-                            member.getIsStandby()));
+                            member.getIsStandby(),
+                            member.getParty()));
         }
         return new Configuration(
                 encoded.getNumber(),

@@ -32,7 +32,7 @@ public final class ConfigurationChain {
     public static final int PAGE_BYTES_MAX = 256 << 10;
 
     private static final int LINK_FRAMING_BYTES = 4;
-    private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra configuration 2");
+    private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra configuration 3");
 
     /**
      * A configuration and its endorsements.
@@ -88,12 +88,7 @@ public final class ConfigurationChain {
 
     /** The chain of a group that was never reconfigured. */
     public static ConfigurationChain of(Genesis genesis) {
-        Configuration first = Configuration.first(
-                genesis.replicas(),
-                genesis.standbys(),
-                Optional.of(genesis.authorityKeys())
-                        .filter(keys -> !keys.isEmpty())
-                        .map(keys -> new Authority(keys, genesis.authorityThreshold())));
+        Configuration first = Configuration.of(genesis);
         return new ConfigurationChain(genesis.groupId(), List.of(ChainLink.unsigned(first)));
     }
 
@@ -143,11 +138,13 @@ public final class ConfigurationChain {
         Digest.Hasher hasher = Digest.hasher().addSized(DOMAIN).add(group).add(next.number());
         List<ClientId> authorityKeys = next.authority().map(Authority::keys).orElse(List.of());
         hasher.add(next.authority().map(Authority::threshold).orElse(0)).add(authorityKeys.size());
-        authorityKeys.forEach(key -> hasher.add(key.key()));
+        authorityKeys.forEach(key -> hasher.add(key.key())
+                .addSized(ByteString.copyFromUtf8(next.parties().getOrDefault(key, ""))));
         next.members()
                 .forEach((replicaId, holder) -> hasher.add((long) replicaId)
                         .add(holder.key().key())
                         .addSized(ByteString.copyFromUtf8(holder.address()))
+                        .addSized(ByteString.copyFromUtf8(holder.party()))
                         .add(holder.isStandby() ? 2 : holder.votes() ? 1 : 0));
         return hasher.digest();
     }

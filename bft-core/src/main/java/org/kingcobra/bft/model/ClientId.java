@@ -14,6 +14,10 @@ public record ClientId(ByteString key) implements Comparable<ClientId> {
     /** The length of a key. */
     public static final int BYTES = 32;
 
+    /** The id under which a command runs once a group's authority has approved it. It is a hash, so nobody can sign for it. */
+    public static final ClientId AUTHORITY = new ClientId(
+            Digest.of(ByteString.copyFromUtf8("kingcobra authority")).bytes());
+
     /**
      * Checks the length only.
      *

@@ -24,6 +24,7 @@ public final class Genesis {
     private final List<ClientId> authorityKeys;
     private final int authorityThreshold;
     private final List<ClientId> standbys;
+    private final Charter charter;
     private final Digest groupId;
 
     /** A group without an authority. Its replicas never change. */
@@ -43,7 +44,7 @@ public final class Genesis {
      * @param authorityThreshold how many of them approve a change: from 1 to their number, or 0 if there are none
      */
     public Genesis(ByteString nonce, List<ClientId> replicas, List<ClientId> authorityKeys, int authorityThreshold) {
-        this(nonce, replicas, authorityKeys, authorityThreshold, List.of());
+        this(nonce, replicas, authorityKeys, authorityThreshold, List.of(), Charter.NONE);
     }
 
     private Genesis(
@@ -51,7 +52,14 @@ public final class Genesis {
             List<ClientId> replicas,
             List<ClientId> authorityKeys,
             int authorityThreshold,
-            List<ClientId> standbys) {
+            List<ClientId> standbys,
+            Charter charter) {
+        checkArgument(
+                charter.parties().isEmpty()
+                        || (charter.parties().keySet().equals(ImmutableSet.copyOf(authorityKeys))
+                                && charter.operators().size() == replicas.size()),
+                "expected a party for each key of the authority, and for each replica");
+        this.charter = charter;
         checkArgument(
                 standbys.isEmpty() || !authorityKeys.isEmpty(), "expected an authority for a group with standbys");
         checkArgument(
@@ -96,12 +104,30 @@ public final class Genesis {
             hasher.addSized(ByteString.copyFromUtf8("standbys"));
             standbys.forEach(key -> hasher.add(key.key()));
         }
-        return hasher.digest();
+        // A hash of its own, so that no list of keys can be read as a charter.
+        Digest keys = hasher.digest();
+        return charter.equals(Charter.NONE)
+                ? keys
+                : Digest.hasher()
+                        .addSized(ByteString.copyFromUtf8("kingcobra charter 1"))
+                        .add(keys)
+                        .add(charter.digest())
+                        .digest();
     }
 
     /** The genesis of another group, which also has these standbys. Their ids follow those of the replicas. */
     public Genesis withStandbys(List<ClientId> keys) {
-        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, keys);
+        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, keys, charter);
+    }
+
+    /** The genesis of another group, whose id also covers these terms. */
+    public Genesis withCharter(Charter terms) {
+        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, standbys, terms);
+    }
+
+    /** The group's parties, their settings and its origin. */
+    public Charter charter() {
+        return charter;
     }
 
     /** The keys of the replicas that follow the group from its start, and vote once they replace a convicted replica. */

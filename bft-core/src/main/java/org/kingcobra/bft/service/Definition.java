@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -20,8 +21,10 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.service.Declaration.Kind;
@@ -53,12 +56,14 @@ public final class Definition {
     private final TypedService service;
     private final int since;
     private final Consumer<Invocation> guard;
+    private final boolean isGoverned;
 
     Definition(TypedService service, int since) {
-        this(service, since, call -> {});
+        this(service, since, call -> {}, /* isGoverned= */ false);
     }
 
-    private Definition(TypedService service, int since, Consumer<Invocation> guard) {
+    private Definition(TypedService service, int since, Consumer<Invocation> guard, boolean isGoverned) {
+        this.isGoverned = isGoverned;
         this.service = service;
         this.since = since;
         this.guard = guard;
@@ -74,7 +79,7 @@ public final class Definition {
     public Definition since(int version) {
         checkArgument(version >= Mount.FIRST_VERSION, "expected a version from 1, got %s", version);
         service.hasVersion(version);
-        return new Definition(service, version, guard);
+        return new Definition(service, version, guard, isGoverned);
     }
 
     /**
@@ -82,7 +87,27 @@ public final class Definition {
      * with {@link Invocation#require}. Queries, timers and listeners are not checked.
      */
     public Definition guardedBy(Consumer<Invocation> check) {
-        return new Definition(service, since, guard.andThen(check));
+        return new Definition(service, since, guard.andThen(check), isGoverned);
+    }
+
+    /**
+     * Declares commands that only the group's authority gives. The call of one of its keys opens a {@link org.kingcobra.bft.Proposal},
+     * and ends as {@link CoreStatus#APPROVAL_RECORDED}. The handler runs at the last approval, as the client {@link ClientId#AUTHORITY}.
+     * Where one approval suffices, it runs at once. Other clients are refused as {@link CoreStatus#NOT_THE_AUTHORITY}.
+     */
+    public Definition governed() {
+        return new Definition(service, since, guard, /* isGoverned= */ true);
+    }
+
+    /**
+     * As {@link #governed} for {@link ClientId#AUTHORITY}. Any other key gives the commands alone, which suits an embedded group.
+     *
+     * @param refusal the reason for all clients but such a key
+     */
+    public Definition governedBy(ClientId key, Enum<?> refusal) {
+        return key.equals(ClientId.AUTHORITY)
+                ? governed()
+                : guardedBy(call -> call.require(call.client().equals(key), refusal));
     }
 
     /** A sorted map. A record is a compound key, which sorts field by field. */
@@ -161,11 +186,19 @@ public final class Definition {
     }
 
     /**
-     * Answers a query. The handler must not write, and knows neither the client nor the time. It refuses by throwing a
+     * Answers a query. The handler must not write, and does not know the time. It refuses by throwing a
      * {@link RefusedException}.
      */
     public <Q extends Query<R>, R> void query(Class<Q> type, Function<Q, R> handler) {
-        handle(Kind.QUERY, type, Optional.of(NamedRequest.answerCodec(type)), (query, unused) -> handler.apply(query));
+        query(type, (query, reader) -> handler.apply(query));
+    }
+
+    /** As {@link #query(Class, Function)}, for an answer that depends on its reader. Those who run replicas still see all state. */
+    public <Q extends Query<R>, R> void query(Class<Q> type, BiFunction<Q, Requester, R> handler) {
+        service.handle(new HandlerTable.Handler(
+                declaration(Kind.QUERY, type, Optional.of(NamedRequest.answerCodec(type))),
+                (query, reader) -> handler.apply(type.cast(query), reader),
+                /* isGoverned= */ false));
     }
 
     /**
@@ -183,19 +216,27 @@ public final class Definition {
      */
     public void event(Class<?> type) {
         service.declare(eventOf(type, since));
-        offerCases(type, since);
+        casesOf(type, since).forEach(service::offer);
+    }
+
+    /**
+     * As {@link #event(Class)}, for events that only some clients may read. A subscriber that the guard refuses gets nothing, and
+     * a follower is refused as {@link CoreStatus#NOT_A_READER}. Those who run replicas still see all events.
+     *
+     * @param guard takes the subject, which may be any text, and the reader. It runs at each delivery, on the state of that moment.
+     *     It may make a few lookups, and must not write
+     */
+    public void event(Class<?> type, BiPredicate<String, Requester> guard) {
+        event(type);
+        casesOf(type, since).forEach(event -> service.eventGuards().add(event, guard));
     }
 
     /** An event travels under the name of its own class, so nobody could follow it by the name of an interface. */
-    private void offerCases(Class<?> type, int earliest) {
+    private static Stream<Declaration> casesOf(Class<?> type, int earliest) {
         Declaration event = eventOf(type, earliest);
-        if (type.isInterface()) {
-            for (Class<?> each : type.getPermittedSubclasses()) {
-                offerCases(each, event.since());
-            }
-        } else {
-            service.offer(event);
-        }
+        return type.isInterface()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(each -> casesOf(each, event.since()))
+                : Stream.of(event);
     }
 
     private static Declaration eventOf(Class<?> type, int earliest) {
@@ -255,6 +296,14 @@ public final class Definition {
     }
 
     /**
+     * A setting of {@code group.yaml}, such as {@code invoices.auditor}, as {@link Services#mount(Function, Map)} has passed it.
+     * The id of a group of parties covers it. In every group, a replica with another value does not start.
+     */
+    public Optional<String> groupSetting(String name) {
+        return setting(name, Optional.ofNullable(service.groupSettings().get(name)));
+    }
+
+    /**
      * Keeps the newest events of this service in its state, so that an {@code EventFollower} can resume after a crash. The
      * oldest event is dropped when either limit is exceeded, but the newest one always stays. Every client that the group
      * permits can read the retained events to which it could have subscribed.
@@ -263,7 +312,7 @@ public final class Definition {
      * at most 1 MiB less 256 bytes: publishing a larger one throws an {@link IllegalStateException}.
      *
      * @param events the most events, of all types and subjects together
-     * @param bytes the most heap on each replica, beside the {@link #capacity}. An event counts as its encoding, its name,
+     * @param bytes the most stored bytes on each replica, beside the {@link #capacity}. An event counts as its encoding, its name,
      *     its subject and at most 287 bytes
      * @throws IllegalArgumentException if a limit is below 1, or this version has a retention already
      */
@@ -301,16 +350,23 @@ public final class Definition {
 
     private <T> void handle(
             Kind kind, Class<T> type, Optional<RecordCodec<?>> answer, BiFunction<T, Invocation, ?> handler) {
-        checkArgument(
-                !type.isInterface(), "expected a handler for each record of %s, not for the interface", type.getName());
-        RecordCodec<T> codec = RecordCodec.of(type);
-        service.handle(
-                new Declaration(kind, codec.name(), Math.max(since, codec.since()), codec, answer), (value, call) -> {
+        service.handle(new HandlerTable.Handler(
+                declaration(kind, type, answer),
+                (value, requester) -> {
+                    Invocation call = (Invocation) requester;
                     if (kind == Kind.COMMAND) {
                         guard.accept(call);
                     }
                     return handler.apply(type.cast(value), call);
-                });
+                },
+                isGoverned && kind == Kind.COMMAND));
+    }
+
+    private Declaration declaration(Kind kind, Class<?> type, Optional<RecordCodec<?>> answer) {
+        checkArgument(
+                !type.isInterface(), "expected a handler for each record of %s, not for the interface", type.getName());
+        RecordCodec<?> codec = RecordCodec.of(type);
+        return new Declaration(kind, codec.name(), Math.max(since, codec.since()), codec, answer);
     }
 
     private static <T> BiFunction<T, Invocation, Done> done(BiConsumer<T, Invocation> handler) {

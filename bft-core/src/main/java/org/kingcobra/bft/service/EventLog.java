@@ -89,7 +89,7 @@ final class EventLog {
     }
 
     /** Retains an event, if the version in force has a retention. */
-    void append(Ordered cause, String topic, ByteString body) {
+    void append(Ordered cause, String topic, ByteString body, boolean isGuarded) {
         Map.Entry<Integer, Retention> retention = retentionByVersion.floorEntry(state.version());
         if (retention == null) {
             return;
@@ -102,7 +102,11 @@ final class EventLog {
                 EVENT_BYTES_MAX);
         state.space().work().spend(HASH_STEPS + bytes / ServiceState.BYTES_PER_STEP);
         Span before = span.get();
-        Stored added = new Stored(hash(before.newest, cause, topic, body), cause.agreedTimeMicros(), topic, body);
+        Stored added = new Stored(
+                hash(before.newest, cause, topic, isGuarded ? ByteString.EMPTY : body),
+                cause.agreedTimeMicros(),
+                topic,
+                body);
         Position newest = new Position(before.newest.number() + 1, added.hash);
         events.put(newest.number(), added);
         Span grown = new Span(before.beforeOldest, newest, before.chargedBytes + added.chargedBytes());
@@ -111,7 +115,7 @@ final class EventLog {
 
     /**
      * Followers also see the hashes of events that they have not asked for. So a hash omits the contents of an event with a
-     * subject, which a follower could otherwise find by guessing. The command's identity still separates two histories.
+     * subject or a guard, which a follower could otherwise find by guessing. The command's identity still separates two histories.
      */
     private static long hash(Position last, Ordered cause, String topic, ByteString body) {
         Digest.Hasher hasher = Digest.hasher()

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Requester;
 
 /** The handlers of one typed service by name. A name has one handler for each version that changes its rule. */
 final class HandlerTable {
-    record Handler(Declaration declaration, BiFunction<Object, Invocation, ?> function) {}
+    /** The function gets an {@link Invocation}, unless it answers a query. */
+    record Handler(Declaration declaration, BiFunction<Object, Requester, ?> function, boolean isGoverned) {}
 
     /** The newest version comes first. */
     private final Map<String, Handler[]> byName = new LinkedHashMap<>();

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client;
@@ -18,13 +19,14 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The current command, timer or event, and all that its handler may do beside using its own state. Do not keep it. */
-public final class Invocation {
+public final class Invocation implements Requester {
     private final TypedService service;
     private final Ordered command;
     private final Context context;
@@ -36,8 +38,14 @@ public final class Invocation {
     }
 
     /** The client that signed the command. In a timer, it is the client whose command set the timer. */
+    @Override
     public ClientId client() {
         return command.client();
+    }
+
+    @Override
+    public Optional<String> party() {
+        return context.partyOf(client());
     }
 
     /**

@@ -3,8 +3,10 @@ package org.kingcobra.bft.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.CaseFormat;
+import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
@@ -32,28 +34,43 @@ public final class Services {
      * @throws IllegalArgumentException if a type of the service cannot be replicated; the message names the field
      */
     public static Mount mount(Function<Definition, ?> factory) {
-        Class<?> type = dryRun(factory).implementation().getClass();
+        return mount(factory, Map.of());
+    }
+
+    /** As {@link #mount(Function)}, with the values for {@link Definition#groupSetting}: those of {@code GroupConfig.services()}. */
+    public static Mount mount(Function<Definition, ?> factory, Map<String, String> settings) {
+        Class<?> type = dryRun(factory, settings).implementation().getClass();
         String name = CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, type.getSimpleName());
         checkArgument(
                 name.matches("[a-z][a-z0-9-]*"),
                 "%s gives no name to a service: call Services.mount(name, factory)",
                 type.getName());
-        return mount(name, factory);
+        return mount(name, factory, settings);
     }
 
     /** As {@link #mount(Function)}, under a lower-case name. The tag follows from the name. */
     public static Mount mount(String name, Function<Definition, ?> factory) {
+        return mount(name, factory, Map.of());
+    }
+
+    /** As {@link #mount(Function, Map)}, under a lower-case name. */
+    public static Mount mount(String name, Function<Definition, ?> factory, Map<String, String> settings) {
         int hash = Digest.of(ByteString.copyFromUtf8(name))
                 .bytes()
                 .asReadOnlyByteBuffer()
                 .getInt();
-        return mount(FIRST_DERIVED_TAG + Math.floorMod(hash, DERIVED_TAGS), name, factory);
+        return mount(
+                FIRST_DERIVED_TAG + Math.floorMod(hash, DERIVED_TAGS), name, factory, ImmutableMap.copyOf(settings));
     }
 
     /** As {@link #mount(String, Function)}, with a chosen tag, which is its position in the order of services. */
     public static Mount mount(int tag, String name, Function<Definition, ?> factory) {
-        return new Mount(tag, name, space -> define(space, factory))
-                .withVersions(Mount.FIRST_VERSION, dryRun(factory).newestVersion());
+        return mount(tag, name, factory, Map.of());
+    }
+
+    private static Mount mount(int tag, String name, Function<Definition, ?> factory, Map<String, String> settings) {
+        return new Mount(tag, name, space -> new TypedService(space, factory, settings))
+                .withVersions(Mount.FIRST_VERSION, dryRun(factory, settings).newestVersion());
     }
 
     /**
@@ -61,7 +78,7 @@ public final class Services {
      * group need this.
      */
     public static Service define(StateSpace space, Function<Definition, ?> factory) {
-        return new TypedService(space, factory);
+        return new TypedService(space, factory, Map.of());
     }
 
     /** All that a mounted service declares, in the order of its declarations; empty unless it is a typed service. */
@@ -107,7 +124,7 @@ public final class Services {
         return service instanceof TypedService typed ? typed.timers().entries().toList() : List.of();
     }
 
-    private static TypedService dryRun(Function<Definition, ?> factory) {
-        return new TypedService(new StateSpace("the service", new Journal()), factory);
+    private static TypedService dryRun(Function<Definition, ?> factory, Map<String, String> settings) {
+        return new TypedService(new StateSpace("the service", new Journal()), factory, settings);
     }
 }

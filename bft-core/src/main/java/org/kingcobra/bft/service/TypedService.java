@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +25,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
@@ -64,6 +64,8 @@ final class TypedService implements Dispatcher {
 
     private final ServiceState state;
     private final ServiceTimers timers;
+    private final EventGuards eventGuards;
+    private final Map<String, String> groupSettings;
     private final ReplicatedCell<Long> lastId;
     private final List<Declaration> declarations = new ArrayList<>();
     private final HandlerTable requests = new HandlerTable();
@@ -83,8 +85,10 @@ final class TypedService implements Dispatcher {
     /** Null unless some version retains events, so other services have no such collection. */
     private @Nullable EventLog eventLog;
 
-    TypedService(StateSpace space, Function<Definition, ?> factory) {
+    TypedService(StateSpace space, Function<Definition, ?> factory, Map<String, String> groupSettings) {
+        this.groupSettings = groupSettings;
         state = new ServiceState(space, this::declare);
+        eventGuards = new EventGuards(state);
         timers = new ServiceTimers(this, state);
         lastId = space.cell("$id", Codec.LONG, 0L);
         implementation = requireNonNull(
@@ -110,9 +114,31 @@ final class TypedService implements Dispatcher {
         eventVersions.merge(event.name(), event.since(), Math::min);
     }
 
-    void handle(Declaration declaration, BiFunction<Object, Invocation, ?> function) {
+    void handle(Handler handler) {
+        Declaration declaration = handler.declaration();
         declare(declaration);
-        (declaration.kind() == Kind.TIMER ? timerHandlers : requests).add(new Handler(declaration, function));
+        (declaration.kind() == Kind.TIMER ? timerHandlers : requests).add(handler);
+        if (handler.isGoverned()) {
+            state.settings().set("governed " + declaration.name(), declaration.since(), true);
+        }
+    }
+
+    EventGuards eventGuards() {
+        return eventGuards;
+    }
+
+    Map<String, String> groupSettings() {
+        return groupSettings;
+    }
+
+    @Override
+    public boolean isGuarded(String topic) {
+        return eventGuards.isGuarded(topic);
+    }
+
+    @Override
+    public boolean mayRead(Requester reader, String topic) {
+        return eventGuards.mayRead(reader, topic);
     }
 
     void listen(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {
@@ -145,11 +171,12 @@ final class TypedService implements Dispatcher {
                 since,
                 RecordCodec.of(ReadEvents.class),
                 Optional.of(RecordCodec.of(ReadEvents.Page.class)));
-        requests.add(new Handler(query, (read, unused) -> log.read(withDeclaredEvent((ReadEvents) read))));
+        requests.add(new Handler(
+                query, (read, reader) -> log.read(checked((ReadEvents) read, reader)), /* isGoverned= */ false));
     }
 
     /** A follower of the wrong service would wait for ever. One declared type suffices, as others may be of later versions. */
-    private ReadEvents withDeclaredEvent(ReadEvents read) {
+    private ReadEvents checked(ReadEvents read, Requester reader) {
         List<String> names =
                 read.topics().stream().map(topic -> topic.split("/", 2)[0]).toList();
         RefusedException.unless(
@@ -160,6 +187,8 @@ final class TypedService implements Dispatcher {
         for (int i = 0; i < read.hashes().size(); i++) {
             refusalOfEvent(names.get(i), read.hashes().get(i)).ifPresent(this::refuseTypes);
         }
+        RefusedException.unless(
+                read.topics().stream().allMatch(topic -> mayRead(reader, topic)), CoreStatus.NOT_A_READER);
         return read;
     }
 
@@ -197,7 +226,7 @@ final class TypedService implements Dispatcher {
 
     void retain(Ordered cause, String topic, ByteString event) {
         if (eventLog != null) {
-            eventLog.append(cause, topic, event);
+            eventLog.append(cause, topic, event, isGuarded(topic));
         }
     }
 
@@ -299,35 +328,46 @@ final class TypedService implements Dispatcher {
     @Override
     public Reply call(NamedRequest request, Ordered command, Context context) {
         Handler handler = requireNonNull(inForce(requests, request.name()));
-        return handler.declaration().kind() == Kind.QUERY
-                ? ask(request)
+        if (handler.declaration().kind() == Kind.QUERY) {
+            return ask(request, Requester.of(command.client(), context.partyOf(command.client())));
+        }
+        return handler.isGoverned() && !command.client().equals(ClientId.AUTHORITY)
+                ? context.propose(request.encode())
                 : answer(handler, request, new Invocation(this, command, context));
     }
 
     @Override
-    @SuppressWarnings("NullAway") // The handler of a query takes no invocation.
-    public Reply ask(NamedRequest query) {
+    public void check(NamedRequest request) {
+        var unused = decodeOrRefuse(requireNonNull(inForce(requests, request.name())), request);
+    }
+
+    @Override
+    public Reply ask(NamedRequest query, Requester reader) {
         Handler handler = requireNonNull(inForce(requests, query.name()));
         return handler.declaration().kind() == Kind.QUERY
-                ? state.readOnly(() -> answer(handler, query, null))
+                ? state.readOnly(() -> answer(handler, query, reader))
                 : Reply.refused(CoreStatus.NOT_READABLE, query.name() + " is a command");
     }
 
     /** The charge and the refusal follow from the bytes and the version alone, so all releases agree on them. */
-    @SuppressWarnings("unchecked") // The handler returns the declared type.
-    private Reply answer(Handler handler, NamedRequest request, Invocation call) {
+    private Object decodeOrRefuse(Handler handler, NamedRequest request) {
         refusalOf(handler.declaration(), request).ifPresent(this::refuseTypes);
-        Object decoded;
         try {
-            decoded = decode(handler, request);
+            return decode(handler, request);
         } catch (MalformedStateException e) {
             if (e.getCause() instanceof RefusedException refusal) {
                 throw refusal; // The author of a constructor has chosen this answer, as that of a handler may.
             }
-            return Reply.malformed("expected a valid " + request.name() + " as version " + state.version() + " of "
-                    + state.space().name() + " has it: " + e.getMessage());
+            throw new RefusedException(
+                    CoreStatus.MALFORMED_COMMAND,
+                    "expected a valid " + request.name() + " as version " + state.version() + " of "
+                            + state.space().name() + " has it: " + e.getMessage());
         }
-        Object result = handler.function().apply(decoded, call);
+    }
+
+    @SuppressWarnings("unchecked") // The handler returns the declared type.
+    private Reply answer(Handler handler, NamedRequest request, Requester call) {
+        Object result = handler.function().apply(decodeOrRefuse(handler, request), call);
         checkState(result != null, "the handler of %s has returned null: answer with an Optional", request.name());
         ByteString answer =
                 ((RecordCodec<Object>) handler.declaration().result().orElseThrow()).encode(result, state.version());

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -42,7 +45,9 @@ import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -72,6 +77,7 @@ public final class ServiceHarness {
     private static final Genesis GENESIS =
             new Genesis(ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]), List.of(REPLICA.id()));
 
+    private final Genesis genesis;
     private final BatchExecutor executor;
     private final Map<ClientId, Long> operationCounts = new TreeMap<>();
     private final List<TopicEvent> events = new ArrayList<>();
@@ -81,10 +87,10 @@ public final class ServiceHarness {
     private final List<Listener> listeners = new ArrayList<>();
     private boolean expectsFailures;
 
-    private ServiceHarness(List<Mount> mounts) {
+    private ServiceHarness(Genesis genesis, List<Mount> mounts) {
+        this.genesis = genesis;
         this.mounts = mounts;
-        EnvelopeCheck check = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
-        executor = new BatchExecutor(GENESIS, check, mounts);
+        executor = new BatchExecutor(genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), mounts);
     }
 
     /**
@@ -93,7 +99,22 @@ public final class ServiceHarness {
      * @throws IllegalArgumentException if two mounts share a tag, a name or the name of a request
      */
     public static ServiceHarness with(Mount... mounts) {
-        return new ServiceHarness(List.of(mounts));
+        return new ServiceHarness(GENESIS, List.of(mounts));
+    }
+
+    /**
+     * As {@link #with}, for a group of parties. {@code client("acme")} then signs with the key of the party acme. Other keys need
+     * a party's permit, which {@code GroupAuthority} gives.
+     *
+     * @param threshold how many parties must approve a governed command
+     */
+    public static ServiceHarness ofParties(List<String> parties, int threshold, Mount... mounts) {
+        Authority authority =
+                Authority.ofParties(Maps.toMap(parties, name -> identity(name).id()), threshold);
+        Charter charter = new Charter(authority.parties(), parties.subList(0, 1), new TreeMap<>(), Optional.empty());
+        return new ServiceHarness(
+                new Genesis(GENESIS.nonce(), GENESIS.replicas(), authority.keys(), threshold).withCharter(charter),
+                List.of(mounts));
     }
 
     /** From now on a service's exception becomes a reply, as in a group. {@link #failures()} lists the exceptions. */
@@ -107,7 +128,7 @@ public final class ServiceHarness {
         return Identities.wellKnown(name);
     }
 
-    /** The genesis of every harness: one well-known replica, and no authority. */
+    /** The genesis of a harness from {@link #with}: one well-known replica, and no authority. */
     public static Genesis genesis() {
         return GENESIS;
     }
@@ -177,7 +198,7 @@ public final class ServiceHarness {
         List<RequestedOperation> operations = payloads.stream()
                 .map(payload -> new RequestedOperation(service, payload))
                 .toList();
-        return new EnvelopeSigner(GENESIS.groupId(), signer).sign(first, first, operations);
+        return new EnvelopeSigner(genesis.groupId(), signer).sign(first, first, operations);
     }
 
     /** Orders any bytes as an envelope, and executes it. There are no replies if the bytes are not a valid envelope. */
@@ -199,13 +220,13 @@ public final class ServiceHarness {
     private Receipt<ByteString> receipt(ByteString envelope) {
         Execution execution = apply(List.of(envelope));
         Reply reply = deliver(execution).get(0);
-        ByteString attestation = SignedReplies.attestation(GENESIS, 0, execution);
+        ByteString attestation = SignedReplies.attestation(genesis, 0, execution);
         SignedReply signed = SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICA, attestation));
         try {
             Attestation batch = SignedReplies.attestationOf(signed);
             List<ByteString> parts = CoseReceipt.fileParts(
                     envelope, SignedReplies.entry(batch, signed), List.of(CoseReceipt.of(REPLICA.id(), batch, signed)));
-            ProofFile file = ProofFile.of(ProofFile.Kind.RECEIPT, ConfigurationChain.of(GENESIS), parts);
+            ProofFile file = ProofFile.of(ProofFile.Kind.RECEIPT, ConfigurationChain.of(genesis), parts);
             return Receipt.of(reply, execution.sequence(), file.encode());
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError("the executor's own attestation must parse", e);
@@ -236,9 +257,13 @@ public final class ServiceHarness {
         return replies;
     }
 
-    /** Answers a query from the current state, without ordering it. */
+    /** Answers a query from the current state, without ordering it. Its reader is {@link ClientId#AUTHORITY}. */
     public Reply read(int service, ByteString query) {
-        Reply reply = executor.read(service, query);
+        return read(ClientId.AUTHORITY, service, query);
+    }
+
+    private Reply read(ClientId reader, int service, ByteString query) {
+        Reply reply = executor.read(reader, service, query);
         record(executor.takeFailures());
         return reply;
     }
@@ -335,7 +360,7 @@ public final class ServiceHarness {
      * whose code does not fit the versions in force.
      */
     public ServiceHarness restoredCopy(Mount... release) {
-        ServiceHarness copy = with(release);
+        ServiceHarness copy = new ServiceHarness(genesis, List.of(release));
         try {
             copy.executor.restore(executor.snapshot());
         } catch (MalformedStateException e) {
@@ -397,7 +422,7 @@ public final class ServiceHarness {
 
         @Override
         public Digest groupId() {
-            return GENESIS.groupId();
+            return genesis.groupId();
         }
 
         @Override
@@ -412,7 +437,10 @@ public final class ServiceHarness {
 
         @Override
         public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-            return CompletableFuture.completedFuture(ServiceHarness.this.read(service, query));
+            return CompletableFuture.completedFuture(
+                    executor.permits(id())
+                            ? ServiceHarness.this.read(id(), service, query)
+                            : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED));
         }
 
         @Override
@@ -432,7 +460,12 @@ public final class ServiceHarness {
 
         @Override
         public Subscription subscribe(String topic, Consumer<TopicEvent> consumer) {
-            Listener listener = new Listener(topic, consumer);
+            Listener listener = new Listener(topic, event -> {
+                if (executor.permits(id()) && executor.mayRead(id(), topic)) {
+                    consumer.accept(event);
+                }
+                record(executor.takeFailures());
+            });
             listeners.add(listener);
             subscriptions.add(listener);
             return listener;

@@ -102,7 +102,9 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
      * @throws org.kingcobra.bft.ClientException if the group does not answer
      */
     public static ByteString fetch(Client client, Conviction conviction, ConfigurationChain chain) {
-        if (conviction.offence() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH) {
+        boolean isInherited =
+                chain.lastWith(conviction.key()).isEmpty(); // Its evidence names the group before a recovery.
+        if (isInherited || conviction.offence() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH) {
             return client.readReceipt(AuthorityCommands.TAG, AuthorityCommands.faultRecord())
                     .file();
         }

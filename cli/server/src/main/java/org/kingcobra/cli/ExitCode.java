@@ -14,7 +14,7 @@ public final class ExitCode {
     /** The group could not be started or did not answer. */
     public static final int GROUP_FAILED = 3;
 
-    /** The group has recorded an approval, and has changed nothing yet: other key holders must run the same command. */
+    /** The group has recorded an approval, and has changed nothing yet: other key holders must approve the proposal. */
     public static final int APPROVALS_NEEDED = 4;
 
     /** A receipt's signatures are right, but its quorum needs keys that the group has retired. */

@@ -58,6 +58,7 @@ public final class ServiceOptions {
 
     private final List<Mount> typed = new ArrayList<>();
     private final List<Mount> others = new ArrayList<>();
+    private Map<String, String> groupSettings = Map.of();
 
     /** Whether no class is named. */
     public boolean isEmpty() {
@@ -66,6 +67,7 @@ public final class ServiceOptions {
 
     /** All services of a group with these settings. A group without settings has no standard services. */
     public List<Mount> mounts(Map<String, String> settings, Genesis genesis) throws UsageException {
+        groupSettings = settings;
         load(Optional.of(genesis));
         List<Mount> all = new ArrayList<>(typed);
         if (!others.isEmpty()) {
@@ -137,7 +139,10 @@ public final class ServiceOptions {
                 name.isEmpty() || definer.isPresent(), "only a typed service can be given a name; use --service CLASS");
         if (definer.isPresent()) {
             Function<Definition, ?> define = service -> call(() -> definer.get().newInstance(service));
-            typed.add(name.isPresent() ? Services.mount(name.get(), define) : Services.mount(define));
+            typed.add(
+                    name.isPresent()
+                            ? Services.mount(name.get(), define, groupSettings)
+                            : Services.mount(define, groupSettings));
         } else if (StateMachine.class.isAssignableFrom(type)) {
             var unused = instance(type);
             others.add(Mount.of(() -> (StateMachine) instance(type)));

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -37,7 +38,6 @@ import org.kingcobra.request.RequestService;
  */
 public final class StandardServices {
     public static final String AUTHORITY = "authority";
-    public static final String MINT = "mint";
 
     /** The first roll of a group that {@code kingcobra init} makes. */
     public static final List<String> ARBITERS = IntStream.rangeClosed(1, CourtRules.SEATS)
@@ -46,7 +46,7 @@ public final class StandardServices {
 
     /** The clients for which {@code kingcobra init} writes keys. */
     public static final List<String> CLIENTS = Stream.concat(
-                    Stream.of(AUTHORITY, MINT, "gateway", "alice", "bob"), ARBITERS.stream())
+                    Stream.of(AUTHORITY, "gateway", "alice", "bob"), ARBITERS.stream())
             .toList();
 
     private static final String SUPPLY_CAP = "supplyCap";
@@ -56,20 +56,32 @@ public final class StandardServices {
     private static final String RESPONSE_SECONDS = "responseSeconds";
     private static final String REQUEST_ID_SECONDS = IdempotencyService.RETENTION_SETTING;
     private static final List<String> SETTINGS =
-            List.of(AUTHORITY, MINT, SUPPLY_CAP, ROLL, BOND, FEE_PER_SEAT, RESPONSE_SECONDS, REQUEST_ID_SECONDS);
+            List.of(SUPPLY_CAP, ROLL, BOND, FEE_PER_SEAT, RESPONSE_SECONDS, REQUEST_ID_SECONDS);
 
     private StandardServices() {}
 
     /** The settings of a new group, from a key for each of {@link #CLIENTS}. */
     public static Map<String, String> settings(Map<String, ClientId> clients) {
-        Function<String, String> key = name -> HexFormat.of()
-                .formatHex(requireNonNull(clients.get(name), name).key().toByteArray());
-        CourtRules court = CourtRules.usual(requireNonNull(clients.get(AUTHORITY)), List.of());
+        return settings(ARBITERS.stream()
+                .map(name -> requireNonNull(clients.get(name), name))
+                .toList());
+    }
+
+    /** The settings of a group that runs request ids beside its own services, and nothing else. */
+    public static Map<String, String> withoutCoins() {
+        return Maps.filterKeys(settings(List.of()), REQUEST_ID_SECONDS::equals);
+    }
+
+    /** The settings of a new group with this first roll. The group's authority mints, and governs market and court. */
+    public static Map<String, String> settings(List<ClientId> arbiters) {
+        CourtRules court = CourtRules.usual(ClientId.AUTHORITY, List.of());
         return ImmutableMap.<String, String>builder()
-                .put(AUTHORITY, key.apply(AUTHORITY))
-                .put(MINT, key.apply(MINT))
                 .put(SUPPLY_CAP, "1000000000000")
-                .put(ROLL, ARBITERS.stream().map(key).collect(Collectors.joining(" ")))
+                .put(
+                        ROLL,
+                        arbiters.stream()
+                                .map(key -> HexFormat.of().formatHex(key.key().toByteArray()))
+                                .collect(Collectors.joining(" ")))
                 .put(BOND, Long.toString(court.bond()))
                 .put(FEE_PER_SEAT, Long.toString(court.feePerSeat()))
                 .put(RESPONSE_SECONDS, Long.toString(court.responseTime().toSeconds()))
@@ -83,17 +95,18 @@ public final class StandardServices {
      * @throws UsageException if a setting is missing, unknown or malformed
      */
     public static List<Mount> mounts(Map<String, String> settings) throws UsageException {
-        if (!areStandard(settings)) {
+        if (ownNames(settings).equals(Set.of(REQUEST_ID_SECONDS))) {
+            return List.of(requestIds(settings));
+        } else if (!areStandard(settings)) {
             throw new UsageException(SafeText.line("the service settings in group.yaml are wrong: expected " + SETTINGS
-                    + ", got " + settings.keySet()));
+                    + " and names like SERVICE.NAME, got " + settings.keySet()));
         }
-        ClientId authority = setting(settings, AUTHORITY, StandardServices::key);
-        ClientId mint = setting(settings, MINT, StandardServices::key);
+        ClientId authority = ClientId.AUTHORITY;
         return List.of(
                 setting(
                         settings,
                         SUPPLY_CAP,
-                        cap -> Ledger.mount(LedgerConfiguration.usual(mint, Long.parseLong(cap)))),
+                        cap -> Ledger.mount(LedgerConfiguration.usual(authority, Long.parseLong(cap)))),
                 FusionService.MOUNT,
                 RequestService.mount(authority),
                 Court.mount(courtRules(settings, authority)),
@@ -123,8 +136,13 @@ public final class StandardServices {
     }
 
     private static boolean areStandard(Map<String, String> settings) {
-        return Sets.difference(settings.keySet(), Set.of(IdempotencyService.BUDGET_SETTING))
-                .equals(Set.copyOf(SETTINGS));
+        return ownNames(settings).equals(Set.copyOf(SETTINGS));
+    }
+
+    /** The names without the optional one, and without those of a user's services, which have a dot. */
+    private static Set<String> ownNames(Map<String, String> settings) {
+        return Sets.filter(
+                settings.keySet(), name -> !name.contains(".") && !name.equals(IdempotencyService.BUDGET_SETTING));
     }
 
     /** The ledger of a stored group, if it has one. */

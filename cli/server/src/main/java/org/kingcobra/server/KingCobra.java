@@ -12,6 +12,7 @@ import org.kingcobra.cli.group.AuditCommand;
 import org.kingcobra.cli.group.BackupCommand;
 import org.kingcobra.cli.group.ConvictionsCommand;
 import org.kingcobra.cli.group.InitCommand;
+import org.kingcobra.cli.group.PartyCommand;
 import org.kingcobra.cli.group.ReconfigureCommand;
 import org.kingcobra.cli.group.RecoverCommand;
 import org.kingcobra.cli.group.ReplicaCommand;
@@ -23,6 +24,7 @@ public final class KingCobra {
     public static final CommandRunner COMMANDS = new CommandRunner(List.of(
             CommandGroup.of(
                     "Run a group",
+                    PartyCommand.class,
                     InitCommand.class,
                     ReplicaCommand.class,
                     StatusCommand.class,

@@ -102,7 +102,7 @@ class ArchiveIT {
         try {
             assertEquals(
                     "minted=3 to=alice coins=1-3\n",
-                    output(kingcobra("client --config group.yaml --timeout 120 --as mint mint 3 alice")));
+                    output(kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
             URL metrics = URI.create("http://" + hosts.get(1) + "/metrics").toURL();
             try (InputStream body = metrics.openConnection(Proxy.NO_PROXY).getInputStream()) {
                 String scraped = new String(body.readAllBytes(), StandardCharsets.UTF_8);

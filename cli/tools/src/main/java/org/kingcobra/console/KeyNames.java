@@ -26,8 +26,11 @@ final class KeyNames {
 
     KeyNames(ConsoleSnapshot snapshot) {
         snapshot.replicas().ifPresent(record -> {
-            record.convictions().forEach(each -> trusted.put(each.key(), "replica " + each.replica()));
-            record.replicas().forEach(each -> trusted.put(each.key(), "replica " + each.id()));
+            record.convictions().forEach(each -> trusted.put(each.key(), each.describeReplica()));
+            record.replicas()
+                    .forEach(each -> trusted.put(
+                            each.key(),
+                            "replica " + each.id() + (each.party().isEmpty() ? "" : " of " + each.party())));
         });
         trusted.putAll(snapshot.names());
         snapshot.channels().stream()

@@ -192,6 +192,7 @@ class ConsolePageTest {
                 .mapToObj(id -> new MemberStatus(
                         id,
                         ConsoleTown.key("replica " + id),
+                        "",
                         "host",
                         true,
                         false,

@@ -44,12 +44,11 @@ public final class StockExchange {
 
     private static final int LISTED_ORDER_STEPS = 32;
 
-    private final ClientId authority;
     private final ServiceMap<String, Stock> stocks;
     private final ClearingHouse clearing;
 
     private StockExchange(Definition service, ClientId authority, Leases.Terms terms) {
-        this.authority = service.setting("authority", authority);
+        service.setting("authority", authority);
         service.setting("terms", terms);
         stocks = service.map("stocks", String.class, Stock.class);
         OrderBook book = new OrderBook(service.space());
@@ -60,7 +59,7 @@ public final class StockExchange {
                 ExchangeStatus.TOO_MANY_OPEN_ORDERS,
                 ExchangeStatus.BOOK_IS_FULL);
         Definition charged = service.guardedBy(call -> service.spend(COMMAND_STEPS));
-        charged.action(ListStock.class, this::list);
+        charged.governedBy(authority, ExchangeStatus.ONLY_THE_AUTHORITY_LISTS).action(ListStock.class, this::list);
         charged.guardedBy(call ->
                         call.require(call.standing(call.client()) != Standing.SUSPENDED, ExchangeStatus.SUSPENDED))
                 .command(PlaceOrder.class, this::place);
@@ -108,7 +107,7 @@ public final class StockExchange {
 
     private void list(ListStock list, Invocation call) {
         Stock stock = list.stock();
-        call.require(call.client().equals(authority), ExchangeStatus.ONLY_THE_AUTHORITY_LISTS);
+
         call.require(!stocks.contains(stock.symbol()), ExchangeStatus.STOCK_ALREADY_LISTED);
         call.require(
                 call.service(Ledger.class).configuration().denominations().contains(stock.tick()),

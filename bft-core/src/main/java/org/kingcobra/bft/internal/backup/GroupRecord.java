@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -17,6 +18,7 @@ import org.kingcobra.bft.internal.wire.RulesProto;
 import org.kingcobra.bft.internal.wire.ServiceRecordProto;
 import org.kingcobra.bft.internal.wire.SettingProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -122,6 +124,9 @@ public record GroupRecord(
                 .addAllAuthorityKeys(Lists.transform(genesis.authorityKeys(), ClientId::key))
                 .setAuthorityThreshold(genesis.authorityThreshold())
                 .addAllStandbys(Lists.transform(genesis.standbys(), ClientId::key))
+                .addAllParties(genesis.charter().parties().values())
+                .addAllOperators(genesis.charter().operators())
+                .setOrigin(genesis.charter().origin().map(Digest::bytes).orElse(ByteString.EMPTY))
                 .addAllChain(chain.pages().values())
                 .setRules(RulesProto.newBuilder()
                         .setWindow(rules.window())
@@ -144,6 +149,15 @@ public record GroupRecord(
 
     /** Keeps the links of the chain that prove themselves. Throws {@link IllegalArgumentException} for a malformed genesis. */
     static GroupRecord decode(GroupRecordProto encoded) {
+        SortedMap<String, String> settings = new TreeMap<>();
+        encoded.getSettingsList().forEach(setting -> settings.put(setting.getName(), setting.getValue()));
+        SortedMap<ClientId, String> parties = new TreeMap<>();
+        for (int i = 0; i < Math.min(encoded.getPartiesCount(), encoded.getAuthorityKeysCount()); i++) {
+            parties.put(new ClientId(encoded.getAuthorityKeys(i)), encoded.getParties(i));
+        }
+        Optional<Digest> origin = Optional.of(encoded.getOrigin())
+                .filter(bytes -> !bytes.isEmpty())
+                .map(Digest::new);
         Genesis genesis = new Genesis(
                         encoded.getNonce(),
                         encoded.getReplicasList().stream().map(ClientId::new).toList(),
@@ -152,7 +166,8 @@ public record GroupRecord(
                                 .toList(),
                         encoded.getAuthorityThreshold())
                 .withStandbys(
-                        encoded.getStandbysList().stream().map(ClientId::new).toList());
+                        encoded.getStandbysList().stream().map(ClientId::new).toList())
+                .withCharter(new Charter(parties, encoded.getOperatorsList(), settings, origin));
         ConfigurationChain chain = ConfigurationChain.of(genesis);
         for (ByteString page : encoded.getChainList()) {
             chain = chain.extendedBy(page, Ed25519.fastest());
@@ -171,8 +186,6 @@ public record GroupRecord(
                         rules.getEnvelopeBytesMax(),
                         rules.getStoredMebibytesMax()),
                 encoded.getServicesList().stream().map(ServiceRecord::decode).toList(),
-                encoded.getSettingsList().stream()
-                        .collect(ImmutableSortedMap.toImmutableSortedMap(
-                                Comparator.<String>naturalOrder(), SettingProto::getName, SettingProto::getValue)));
+                settings);
     }
 }

@@ -5,8 +5,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.SortedMap;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.log.Recovered;
@@ -15,6 +14,7 @@ import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
@@ -32,31 +32,42 @@ import org.kingcobra.bft.state.StateImage;
 public final class Successor {
     private final GroupRecord group;
     private final BatchExecutor old;
-    private final Recovered.Snapshot first;
+    private final StateImage state;
+    private final Digest digest;
+    private final Membership signers;
+    private final Slot slot;
 
-    /** The replicas' identities are those of the new genesis, in its order. */
-    public Successor(BatchExecutor old, GroupRecord group, List<Identity> replicas) {
+    /** Equal arguments give equal states, so each party can compute and sign the first checkpoint alone. */
+    public Successor(BatchExecutor old, GroupRecord group, long clockMicros) {
         this.group = group;
         this.old = old;
         // Sequences continue, because services have stored them. The gap keeps new operation numbers above the old
         // ones.
         long interval = group.rules().checkpointInterval();
         long sequence = (old.sequence() + Limits.LAG_BATCHES + interval) / interval * interval;
-        long clockMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-        StateImage state = old.handOver(group.genesis(), GroupRecord.hostRules(group.rules()), sequence, clockMicros);
-        Digest digest = Snapshot.manifest(state, Snapshot.index(state.pages(), TransferSettings.DEFAULT.chunkBytes()))
+        state = old.handOver(group.genesis(), GroupRecord.hostRules(group.rules()), sequence, clockMicros);
+        digest = Snapshot.manifest(state, Snapshot.index(state.pages(), TransferSettings.DEFAULT.chunkBytes()))
                 .digest();
-        Membership signers = Membership.first(group.chain(), Ed25519.fastest());
-        List<Vote> votes = IntStream.range(0, replicas.size())
-                .mapToObj(id ->
-                        signers.sign(id, replicas.get(id), SignedKind.CHECKPOINT, signers.slot(0, sequence), digest))
-                .toList();
-        this.first = new Recovered.Snapshot(Certificate.of(votes), state);
+        signers = Membership.first(group.chain(), Ed25519.fastest());
+        slot = signers.slot(0, sequence);
     }
 
-    /** The sequence of the new group's first checkpoint. */
-    public long sequence() {
-        return first.sequence();
+    /** The digest by which a succession names the old state. The chain head covers only commands and answers. */
+    public static Digest stateOf(BatchExecutor old) {
+        Digest.Hasher hasher = Digest.hasher();
+        old.stateRoots()
+                .forEach((name, root) ->
+                        hasher.addSized(ByteString.copyFromUtf8(name)).add(root));
+        return hasher.digest();
+    }
+
+    /** A new replica's signature of the first checkpoint. */
+    public ByteString vote(int replica, Identity key) {
+        return signers.sign(replica, key, SignedKind.CHECKPOINT, slot, digest).signature();
+    }
+
+    public boolean isVote(int replica, ByteString signature) {
+        return signers.verifies(new Vote(SignedKind.CHECKPOINT, slot, digest, replica, signature));
     }
 
     /**
@@ -64,7 +75,7 @@ public final class Successor {
      *
      * @throws IOException if an archive file is lost, or the storage has no space
      */
-    public void seed(int replica, Storage storage) throws IOException {
+    public void seed(int replica, SortedMap<Integer, ByteString> votes, Storage storage) throws IOException {
         Archive archive = old.archive();
         ArrayDeque<Archive.FileId> missing = new ArrayDeque<>(archive.topFiles());
         while (!missing.isEmpty()) {
@@ -85,7 +96,7 @@ public final class Successor {
                         new LogOwner(id, replica, id).encode(),
                         new SecureRandom().nextLong(),
                         ReplicaLog.LogSettings.SEGMENT_BYTES),
-                first));
+                new Recovered.Snapshot(new Certificate(SignedKind.CHECKPOINT, slot, digest, votes), state)));
         require(storage.append(GroupRecord.FILE, group.toFile()));
     }
 

@@ -316,6 +316,7 @@ public final class ClientCore<C> {
         return sent.isEmpty() ? queue.skipTo(io.freshOperation()) : queue.nextNumber();
     }
 
+    @SuppressWarnings("IllegalCatch") // An outside signer may throw anything.
     private void send(long first, List<Asked<C>> asked, long sentMicros, long nowMicros) {
         List<RequestedOperation> operations = Lists.transform(asked, Asked::operation);
         long floor = sent.floor(first);
@@ -323,7 +324,17 @@ public final class ClientCore<C> {
         // The rest of an envelope keeps that envelope's time, so it would seem late at the leader.
         Optional<Routing> routing =
                 route(asked, isOpenAudit || settings.verifiesAll() || sentMicros < nowMicros, nowMicros);
-        ByteString bytes = signer.sign(first, floor, operations, routing);
+        ByteString bytes;
+        try {
+            bytes = signer.sign(first, floor, operations, routing);
+        } catch (RuntimeException e) {
+            effects.add(new ClientEffect.Unsigned<>(
+                    operation(first),
+                    Lists.transform(asked, Asked::caller),
+                    /* wereSent= */ sentMicros < nowMicros,
+                    e));
+            return;
+        }
 
         ReplyCollector collector = ReplyCollector.ofReplies(io::configuration, this::verify, this::trustsLink);
         collector.ignoreBefore(Limits.firstBatchOf(io.freshOperation()));

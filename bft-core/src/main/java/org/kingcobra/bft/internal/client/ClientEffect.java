@@ -72,6 +72,18 @@ public sealed interface ClientEffect<C> {
         }
     }
 
+    /**
+     * The signer has failed.
+     *
+     * @param wereSent whether an earlier envelope holds these operations, so that they may still take effect
+     */
+    record Unsigned<C>(OperationId first, List<C> callers, boolean wereSent, RuntimeException cause)
+            implements ClientEffect<C> {
+        public Unsigned {
+            callers = ImmutableList.copyOf(callers);
+        }
+    }
+
     /** Answers prove or suggest that a replica is faulty. */
     record Blame<C>(ReplicaFault fault) implements ClientEffect<C> {}
 

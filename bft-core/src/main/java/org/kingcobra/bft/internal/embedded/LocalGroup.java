@@ -71,7 +71,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     /** The first operation number of a key that this process has not seen. */
     private final long firstNumber;
 
-    private final Map<ReplySink, String> subscriptions = new ConcurrentHashMap<>();
+    private final Map<EventSink, String> subscriptions = new ConcurrentHashMap<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean closed;
 
@@ -328,7 +328,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     }
 
     @Override
-    public void subscribe(String topic, ReplySink sink) {
+    public void subscribe(String topic, EventSink sink) {
         synchronized (clients) {
             subscriptions.put(sink, topic);
             replicas.forEach(replica -> replica.replies().subscribe(topic, sink));

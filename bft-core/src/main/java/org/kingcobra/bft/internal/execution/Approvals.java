@@ -1,174 +1,206 @@
 package org.kingcobra.bft.internal.execution;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.wire.ApprovalsState;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * Counts the keys of the authority that have sent a command, as replicated state. Every command of the authority passes
- * here. An approval lasts until any command takes effect, for one configuration, and for a day of agreed time.
+ * The open proposals of the authority, as replicated state. Each has a number, a command, and the keys that have approved it.
+ * A proposal lasts for one configuration, and for as long as it has an approval.
  */
 final class Approvals {
     /** The approvals of one key that may wait for other keys. */
     static final int OPEN_PER_KEY_MAX = 64;
 
-    static final long LIFETIME_MICROS = TimeUnit.DAYS.toMicros(1);
+    /** With 16 keys, all open proposals then take 8 MiB. */
+    static final int COMMAND_BYTES_MAX = 8 << 10;
 
-    private record Approval(Digest command, long approvedMicros) {}
-
-    /** The approvals of one key, oldest first. */
-    private record OpenApprovals(long configuration, List<Approval> approvals) {
-        static final Codec<OpenApprovals> CODEC =
-                Codec.message(ApprovalsState.parser(), OpenApprovals::encode, OpenApprovals::decode);
-
-        private ApprovalsState encode() {
-            ApprovalsState.Builder encoded = ApprovalsState.newBuilder().setConfiguration(configuration);
-            approvals.forEach(each -> encoded.addCommands(each.command.bytes()).addApprovedMicros(each.approvedMicros));
-            return encoded.build();
-        }
-
-        private static OpenApprovals decode(ApprovalsState encoded) {
-            checkArgument(encoded.getCommandsCount() == encoded.getApprovedMicrosCount(), "expected a time a command");
-            return new OpenApprovals(
-                    encoded.getConfiguration(),
-                    IntStream.range(0, encoded.getCommandsCount())
-                            .mapToObj(
-                                    i -> new Approval(new Digest(encoded.getCommands(i)), encoded.getApprovedMicros(i)))
-                            .toList());
-        }
-    }
+    private static final int LISTED_MAX = 16;
+    private static final int PROPOSAL_STEPS = 256;
 
     private final Configurations configurations;
     private final Journal journal;
-    private final ReplicatedMap<ClientId, OpenApprovals> byKey;
+    private final ReplicatedMap<Long, Proposal> open;
+    private final ReplicatedCell<Long> lastNumber;
 
     Approvals(StateSpace space, Configurations configurations) {
         this.configurations = configurations;
         this.journal = space.journal();
-        this.byKey = space.map("approvals", Codec.CLIENT, OpenApprovals.CODEC);
+        this.open = space.map("proposals", Codec.LONG, RecordCodec.of(Proposal.class));
+        this.lastNumber = space.cell("last-proposal", Codec.LONG, 0L);
+    }
+
+    /** The refusal, unless the sender is a key of the authority and names the newest configuration. */
+    Optional<Reply> refusal(ClientId sender, AuthorityCommandProto command) {
+        Configuration newest = configurations.chain().newest();
+        if (!newest.isAuthorityKey(sender)) {
+            return Optional.of(Reply.refused(CoreStatus.NOT_THE_AUTHORITY));
+        }
+        return command.getConfiguration() == newest.number()
+                ? Optional.empty()
+                : Optional.of(Reply.refused(
+                        CoreStatus.CONFIGURATION_CHANGED,
+                        "the command is for configuration " + command.getConfiguration() + ", and the newest is "
+                                + newest.number()));
     }
 
     /**
-     * On a command from a key of the authority, if it names the newest configuration: count the approval. On the last
-     * approval that is needed: execute the command, and end all open approvals. Otherwise a spare approval of an earlier
-     * command would let fewer keys undo this one.
+     * On a command without a {@link #refusal}: count it for the proposal that holds it, or open one. On the last approval that
+     * is needed: execute the command.
      *
-     * @param effect executes the command, and changes replicated collections only. It is tried and undone for each earlier
-     *     approval, so that the first key holder learns of a command that does not fit
+     * <p>A service's command may be wanted twice, such as minting. So it is approved only by its number, and a late approval
+     * can never open a second proposal.
      */
     Reply approve(Ordered ordered, AuthorityCommandProto command, Supplier<Reply> effect) {
-        Configuration newest = configurations.chain().newest();
-        if (!newest.isAuthorityKey(ordered.client())) {
-            return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
-        } else if (command.getConfiguration() != newest.number()) {
-            return Reply.refused(
-                    CoreStatus.CONFIGURATION_CHANGED,
-                    "the command is for configuration " + command.getConfiguration() + ", and the newest is "
-                            + newest.number());
-        }
-        dropOutdated(newest.number(), ordered.agreedTimeMicros());
+        journal.work().spend((long) PROPOSAL_STEPS * open.size());
+        Proposal.Approval own = new Proposal.Approval(ordered.client(), instant(ordered.agreedTimeMicros()));
+        update(proposal -> current(proposal, own.time()));
         if (command.hasRetract()) {
-            store(ordered.client(), List.of());
+            update(proposal -> without(proposal, own.key()));
             return Reply.DONE;
         }
-        Digest digest = Digest.of(command.toByteString());
-        Authority authority = newest.authority().orElseThrow();
-        List<ClientId> approvers = authority.keys().stream()
-                .filter(key ->
-                        key.equals(ordered.client()) || of(key).stream().anyMatch(each -> each.command.equals(digest)))
-                .toList();
+
+        ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
+        Proposal found = open.view().values().stream()
+                .filter(each -> each.encoded().equals(encoded))
+                .findFirst()
+                .orElseGet(() -> new Proposal(lastNumber.get() + 1, command.getConfiguration(), encoded, List.of()));
+        boolean isOpen = open.contains(found.number());
+        if (command.getProposal() != 0 && !(isOpen && found.number() == command.getProposal())) {
+            return Reply.refused(CoreStatus.PROPOSAL_REFUSED, "no open proposal has this number and this command");
+        } else if (command.getProposal() == 0 && isOpen && command.hasRequest()) {
+            return Reply.refused(
+                    CoreStatus.PROPOSAL_REFUSED,
+                    "proposal " + found.number() + " has this command already: approve it by its number");
+        }
+        Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
+        return command.hasRequest()
+                ? approveRequest(approved, own.key(), effect)
+                : approveChange(approved, own.key(), effect);
+    }
+
+    /** If the service refuses the command, its proposal stays open without the last approval. */
+    private Reply approveRequest(Proposal proposal, ClientId sender, Supplier<Reply> effect) {
+        if (!authority().isMetBy(proposal.approvers())) {
+            return keep(proposal, sender);
+        }
+        store(with(proposal, Stream.empty()));
+        return effect.get();
+    }
+
+    /**
+     * A change of the group is tried and undone for each early approval, so its proposer learns whether it fits. Once it takes
+     * effect, all other changes end. Otherwise a spare approval of an earlier one would let fewer keys undo it.
+     */
+    private Reply approveChange(Proposal proposal, ClientId sender, Supplier<Reply> effect) {
         int mark = journal.mark();
         Reply reply = effect.get();
         if (!reply.effective()) {
             return reply;
-        } else if (authority.isMetBy(approvers)) {
-            List.copyOf(byKey.view().keySet()).forEach(byKey::remove);
+        } else if (authority().isMetBy(proposal.approvers())) {
+            update(other -> other.command().request().isPresent() ? other : with(other, Stream.empty()));
             return reply;
         }
         journal.undoTo(mark);
-        return record(
-                ordered,
-                digest,
-                approvers.size() + " of the " + authority.threshold() + " keys that are needed have approved this"
-                        + " command for configuration " + newest.number());
+        return keep(proposal, sender);
     }
 
-    /**
-     * On a registrar's edit of the list: end the approvals that concern this client. All others stay, because a registrar
-     * must not be able to block the command that dismisses it.
-     */
-    void endAbout(ByteString client) {
-        AuthorityCommandProto.Builder edit = AuthorityCommandProto.newBuilder()
-                .setConfiguration(configurations.chain().newest().number());
-        end(edit.setPermit(client).build());
-        end(edit.setRevoke(client).build());
+    private Reply keep(Proposal proposal, ClientId sender) {
+        long others = open.view().values().stream()
+                .filter(each ->
+                        each.number() != proposal.number() && each.approvers().contains(sender))
+                .count();
+        if (others >= OPEN_PER_KEY_MAX) {
+            return Reply.refused(
+                    CoreStatus.PROPOSAL_REFUSED,
+                    "this key has " + OPEN_PER_KEY_MAX + " open approvals: have them completed, or retract them");
+        } else if (proposal.encoded().size() > COMMAND_BYTES_MAX) {
+            return Reply.refused(
+                    CoreStatus.PROPOSAL_REFUSED,
+                    "expected a command of at most " + COMMAND_BYTES_MAX + " bytes: propose it in parts");
+        }
+        lastNumber.set(Math.max(lastNumber.get(), proposal.number()));
+        store(proposal);
+        return Reply.ended(
+                CoreStatus.APPROVAL_RECORDED,
+                ByteString.copyFromUtf8("proposal " + proposal.number() + " has "
+                        + proposal.approvals().size() + " of " + authority().threshold() + " approvals"));
     }
 
-    private void end(AuthorityCommandProto command) {
-        Digest digest = Digest.of(command.toByteString());
-        for (ClientId key : List.copyOf(byKey.view().keySet())) {
-            List<Approval> rest = without(key, digest);
-            if (rest.size() < of(key).size()) {
-                store(key, rest);
+    /** The next open proposals. They may hold confidential commands, so only the authority reads them. */
+    Reply listAfter(long number, ClientId reader, long nowMicros) {
+        if (!configurations.chain().newest().isAuthorityKey(reader)) {
+            return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
+        }
+        journal.work().count((long) PROPOSAL_STEPS * open.size());
+        return Reply.done(RecordCodec.of(Proposal.Listing.class)
+                .encode(new Proposal.Listing(open.view().tailMap(number, false).values().stream()
+                        .map(each -> current(each, instant(nowMicros)))
+                        .filter(each -> !each.approvals().isEmpty())
+                        .limit(LISTED_MAX)
+                        .toList())));
+    }
+
+    private Authority authority() {
+        return configurations.chain().newest().authority().orElseThrow();
+    }
+
+    private Proposal current(Proposal proposal, Instant now) {
+        boolean isCurrent =
+                proposal.configuration() == configurations.chain().newest().number();
+        return with(
+                proposal,
+                proposal.approvals().stream()
+                        .filter(each -> isCurrent && now.isBefore(each.time().plus(Proposal.APPROVAL_LIFETIME))));
+    }
+
+    private static Proposal without(Proposal proposal, ClientId key) {
+        return with(
+                proposal,
+                proposal.approvals().stream().filter(each -> !each.key().equals(key)));
+    }
+
+    private static Proposal with(Proposal proposal, Stream<Proposal.Approval> approvals) {
+        return new Proposal(proposal.number(), proposal.configuration(), proposal.encoded(), approvals.toList());
+    }
+
+    private void update(UnaryOperator<Proposal> change) {
+        for (Proposal before : List.copyOf(open.view().values())) {
+            Proposal after = change.apply(before);
+            if (!after.equals(before)) {
+                store(after);
             }
         }
     }
 
-    private Reply record(Ordered ordered, Digest command, String progress) {
-        List<Approval> approvals = new ArrayList<>(without(ordered.client(), command));
-        if (approvals.size() >= OPEN_PER_KEY_MAX) {
-            return Reply.refused(
-                    CoreStatus.RECONFIGURATION_REFUSED,
-                    "this key has " + OPEN_PER_KEY_MAX + " open approvals: have them completed, or retract them");
-        }
-        approvals.add(new Approval(command, ordered.agreedTimeMicros()));
-        store(ordered.client(), approvals);
-        return Reply.ended(CoreStatus.APPROVAL_RECORDED, ByteString.copyFromUtf8(progress));
-    }
-
-    /** Afterwards only keys of the newest authority have an entry, which bounds the map. */
-    private void dropOutdated(long configuration, long nowMicros) {
-        for (ClientId key : List.copyOf(byKey.view().keySet())) {
-            boolean isCurrent = byKey.get(key).orElseThrow().configuration == configuration;
-            store(
-                    key,
-                    of(key).stream()
-                            .filter(each -> isCurrent && nowMicros - each.approvedMicros < LIFETIME_MICROS)
-                            .toList());
+    private void store(Proposal proposal) {
+        if (!proposal.approvals().isEmpty()) {
+            open.put(proposal.number(), proposal);
+        } else if (open.contains(proposal.number())) {
+            open.remove(proposal.number());
         }
     }
 
-    private List<Approval> of(ClientId key) {
-        return byKey.get(key).map(OpenApprovals::approvals).orElse(List.of());
-    }
-
-    private List<Approval> without(ClientId key, Digest command) {
-        return of(key).stream().filter(each -> !each.command.equals(command)).toList();
-    }
-
-    private void store(ClientId key, List<Approval> approvals) {
-        if (!approvals.isEmpty()) {
-            byKey.put(key, new OpenApprovals(configurations.chain().newest().number(), List.copyOf(approvals)));
-        } else if (byKey.contains(key)) {
-            byKey.remove(key);
-        }
+    private static Instant instant(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
     }
 }

@@ -191,7 +191,7 @@ final class BatchExecution {
         Reply reply = bounded(transition.reply());
         if (reply.effective()) {
             for (int i = 0; i < transition.publications().size(); i++) {
-                publish(transition.publications().get(i));
+                publish(transition.publications().get(i), envelope);
             }
             CoreCommands.recallOf(operation).ifPresent(recall -> answerAgain(envelope.sender(), recall));
         } else {
@@ -204,7 +204,7 @@ final class BatchExecution {
     private Transition runGuarded(Ordered command, int tag) {
         CommandContext context = new CommandContext(env, command);
         if (tag == CoreCommands.TAG) {
-            return guarded(CoreState.NAME, context, () -> runCoreCommand(command));
+            return guarded(CoreState.NAME, context, () -> runCoreCommand(command, context));
         }
         Route route = env.services().route(tag, command.payload());
         if (route.refusal().isPresent()) {
@@ -242,11 +242,11 @@ final class BatchExecution {
         }
     }
 
-    private Transition runCoreCommand(Ordered command) {
-        Reply reply = env.commands().apply(command, env.services());
+    private Transition runCoreCommand(Ordered command, CommandContext context) {
+        Reply reply = env.commands().apply(command, env.services(), context);
         long now = now();
         if (!reply.effective() || now == command.agreedTimeMicros()) {
-            return new Transition(reply, List.of());
+            return new Transition(reply, context.publications());
         }
         check(now > command.agreedTimeMicros(), "agreed time went from %s to %s", command.agreedTimeMicros(), now);
         return notifyTimeAdvanced(at(now, command), reply);
@@ -305,8 +305,19 @@ final class BatchExecution {
                 : Reply.refused(CoreStatus.RESULT_TOO_LARGE);
     }
 
-    private void publish(CommandContext.Publication publication) {
+    private void publish(CommandContext.Publication publication, Envelope cause) {
         PublishedEvent event = env.state().events.next(publication, sequence);
+        if (env.services().isGuarded(publication.topic())) {
+            // Other clients of this batch see the leaf's hash, and could test guesses. They cannot guess the envelope's
+            // signature.
+            event = event.toBuilder()
+                    .setSalt(Digest.hasher()
+                            .add(cause.digest())
+                            .add(events.size())
+                            .digest()
+                            .bytes())
+                    .build();
+        }
         ByteString leaf = Leaf.newBuilder().setEvent(event).build().toByteString();
         answerBytes += leaf.size();
         events.add(new Execution.Answer(Optional.empty(), Optional.of(publication.topic()), leaf));

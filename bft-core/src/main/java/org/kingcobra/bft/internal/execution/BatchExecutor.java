@@ -69,6 +69,9 @@ public final class BatchExecutor {
     /** The work of copying and hashing one page of the schema. */
     private static final int DESCRIBE_STEPS = 1 << 11;
 
+    /** A guard runs for each subscriber of an event, so it may make only a few lookups. */
+    private static final int GUARD_STEPS_MAX = 1 << 15;
+
     private final Environment env;
     private final boolean isPreset;
 
@@ -409,9 +412,9 @@ public final class BatchExecutor {
      * Answers a query from the current state, without ordering it and without changing anything. This is one replica's
      * answer, which a client accepts only if others agree (rule 15).
      */
-    public Reply read(int tag, ByteString query) {
+    public Reply read(ClientId reader, int tag, ByteString query) {
         env.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX);
-        Reply reply = archive().guard(() -> query(tag, query));
+        Reply reply = archive().guard(() -> query(reader, new RequestedOperation(tag, query)));
         if (reply.is(
                 CoreStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
             Optional<Reply> page = env.services.describe(query);
@@ -424,6 +427,34 @@ public final class BatchExecutor {
         }
         env.journal.commit();
         return reply;
+    }
+
+    /** As {@link #read(ClientId, int, ByteString)}, for a tool that holds the whole state. It reads as the authority. */
+    public Reply read(int tag, ByteString query) {
+        return read(ClientId.AUTHORITY, tag, query);
+    }
+
+    /** Whether a client may get the events of a topic now. A guard that throws or works too much says no. */
+    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
+    public boolean mayRead(ClientId reader, String topic) {
+        if (!env.services.isGuarded(topic)) {
+            return true;
+        }
+        int mark = env.journal.mark();
+        env.journal.work().start(GUARD_STEPS_MAX);
+        try {
+            return archive()
+                    .guard(() -> env.services.mayRead(env.state.permitted.requester(reader), topic) && permits(reader));
+        } catch (RefusedException e) {
+            return false;
+        } catch (Throwable thrown) {
+            stopUnlessCommon(thrown);
+            env.failures.add(new ServiceFailure("a service", "the guard of the events " + SafeText.of(topic), thrown));
+            return false;
+        } finally {
+            env.journal.undoTo(mark);
+            env.journal.work().start(Long.MAX_VALUE);
+        }
     }
 
     /** The work of the {@link #read} that has just returned, in steps. */
@@ -441,15 +472,18 @@ public final class BatchExecutor {
         return query(NamedRequest.TAG, asked.payload(), Dispatcher::explain);
     }
 
-    private Reply query(int tag, ByteString query) {
-        return query(tag, query, Dispatcher::ask);
+    private Reply query(ClientId reader, RequestedOperation query) {
+        return query.service() == CoreCommands.TAG
+                ? env.commands.query(reader, query.payload())
+                : query(
+                        query.service(),
+                        query.payload(),
+                        (service, request) -> service.ask(request, env.state.permitted.requester(reader)));
     }
 
     @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     private Reply query(int tag, ByteString query, BiFunction<Dispatcher, NamedRequest, Reply> named) {
-        if (tag == CoreCommands.TAG) {
-            return env.commands.query(query);
-        }
+
         MountedServices.Route route = env.services.route(tag, query);
         if (route.refusal().isPresent()) {
             return route.refusal().get();

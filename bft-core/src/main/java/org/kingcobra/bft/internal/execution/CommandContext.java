@@ -24,6 +24,7 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
@@ -117,6 +118,41 @@ final class CommandContext {
     Reply apply(Route route) {
         Reply reply = execute(route, command, OptionalInt.empty());
         return reply.effective() ? deliverEmitted(reply) : reply;
+    }
+
+    /** Counts the client's approval of a service's command. At the last one, the command runs as the authority. */
+    Reply approve(AuthorityCommandProto approval) {
+        Approvals approvals = env.state().approvals;
+        Route route = services.route(NamedRequest.TAG, approval.getRequest());
+        return approvals.refusal(command.client(), approval).or(route::refusal).orElseGet(() -> {
+            ((Dispatcher) services.at(route.position())).check(route.request().orElseThrow());
+            return approvals.approve(command, approval, () -> {
+                work.chargeTo(ClientId.AUTHORITY, /* hasQuota= */ true);
+                Reply reply = forward(route, with(approval.getRequest()).as(ClientId.AUTHORITY));
+                work.chargeTo(command.client(), /* hasQuota= */ true);
+                return reply;
+            });
+        });
+    }
+
+    private Ordered with(ByteString payload) {
+        return new Ordered(
+                command.sequence(),
+                command.index(),
+                command.operation(),
+                payload,
+                command.agreedTimeMicros(),
+                command.origin());
+    }
+
+    private Reply forward(Route route, Ordered inner) {
+        CommandContext own = new CommandContext(env, inner);
+        own.callDepth = callDepth;
+        Reply reply = own.applyForwarded(route);
+        isUndoable &= own.isUndoable;
+        entered.or(own.entered);
+        publications.addAll(own.publications);
+        return reply;
     }
 
     /** Runs a forwarded command in this fresh context. It ends as it would by itself, unless the batch lacks the work. */
@@ -300,15 +336,22 @@ final class CommandContext {
 
         @Override
         public Reply forward(int service, ByteString payload) {
-            return nested(service, payload, (route, inner) -> {
-                CommandContext own = new CommandContext(env, inner);
-                own.callDepth = callDepth;
-                Reply reply = own.applyForwarded(route);
-                isUndoable &= own.isUndoable;
-                entered.or(own.entered);
-                publications.addAll(own.publications);
-                return reply;
-            });
+            return nested(service, payload, CommandContext.this::forward);
+        }
+
+        @Override
+        public Reply propose(ByteString request) {
+            return caller.isPresent()
+                    ? Reply.refused(CoreStatus.NOT_THE_AUTHORITY)
+                    : approve(AuthorityCommandProto.newBuilder()
+                            .setConfiguration(configurations.chain().newest().number())
+                            .setRequest(request)
+                            .build());
+        }
+
+        @Override
+        public Optional<String> partyOf(ClientId key) {
+            return env.state().permitted.partyOf(key);
         }
 
         @Override
@@ -337,13 +380,7 @@ final class CommandContext {
             } else if (route.request().isEmpty() && route.position() >= position) {
                 return Reply.refused(CoreStatus.UNKNOWN_SERVICE);
             }
-            Ordered inner = new Ordered(
-                    command.sequence(),
-                    command.index(),
-                    command.operation(),
-                    payload,
-                    command.agreedTimeMicros(),
-                    command.origin());
+            Ordered inner = with(payload);
             checkState(callDepth < CALL_DEPTH_MAX, "expected calls between services at most %s deep", CALL_DEPTH_MAX);
             callDepth++;
             try {

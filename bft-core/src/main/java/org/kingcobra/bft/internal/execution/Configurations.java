@@ -2,10 +2,12 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.CoreStatus;
@@ -183,11 +185,12 @@ final class Configurations {
 
     /** A replica's key signs the replica's own commands only, so it could approve nothing. */
     private Authority successor(AuthorityProto encoded) {
-        Authority next = new Authority(
-                encoded.getKeysList().stream()
-                        .map(key -> new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
-                        .toList(),
-                encoded.getThreshold());
+        Authority next;
+        try {
+            next = Authority.CODEC.decode(encoded.toByteString());
+        } catch (MalformedStateException e) {
+            throw new IllegalArgumentException(Throwables.getRootCause(e).getMessage(), e);
+        }
         for (ClientId key : next.keys()) {
             checkArgument(
                     chain.lastWith(key).isEmpty(),
@@ -227,11 +230,17 @@ final class Configurations {
     private Configuration changed(Configuration now, ReconfigureProto change) {
         int replicaId = change.getSeat();
         String address = change.getAddress();
+        checkArgument(
+                change.getParty().isEmpty() || now.parties().containsValue(change.getParty()),
+                "expected one of the parties %s",
+                new TreeSet<>(now.parties().values()));
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
         if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
             checkArgument(
                     now.holder(replicaId).isEmpty(), "seat %s is taken: replace it, or choose a free one", replicaId);
-            return now.with(replicaId, new Member(unusedKey(change), address, /* votes= */ false, isStandby));
+            return now.with(
+                    replicaId,
+                    new Member(unusedKey(change), address, /* votes= */ false, isStandby, change.getParty()));
         }
         checkArgument(now.holder(replicaId).isPresent(), "the group has no seat %s", replicaId);
         Member old = now.holder(replicaId).orElseThrow();
@@ -244,22 +253,25 @@ final class Configurations {
                                 unusedKey(change),
                                 address.isEmpty() ? old.address() : address,
                                 old.votes(),
-                                old.isStandby()));
+                                old.isStandby(),
+                                change.getParty().isEmpty() ? old.party() : change.getParty()));
             case MOVE -> {
                 checkArgument(!address.isEmpty(), "expected an address to move to");
-                yield now.with(replicaId, new Member(old.key(), address, old.votes(), old.isStandby()));
+                yield now.with(replicaId, new Member(old.key(), address, old.votes(), old.isStandby(), old.party()));
             }
             default -> throw new IllegalArgumentException("expected add, remove, replace or move");
         };
     }
 
+    /** Whether the key is or was that of a replica, or of the authority. */
+    boolean hasUsed(ClientId key) {
+        return chain.lastWith(key).isPresent() || chain.newestFirst().anyMatch(each -> each.isAuthorityKey(key));
+    }
+
     /** A key joins the group only once. So a convicted key never returns, and neither does an old REJOIN. */
     private ClientId unusedKey(ReconfigureProto change) {
         ClientId key = new ClientId(change.getKey());
-        checkArgument(
-                chain.lastWith(key).isEmpty() && chain.newestFirst().noneMatch(each -> each.isAuthorityKey(key)),
-                "the group has used key %s before: generate a new one",
-                key.abbreviated());
+        checkArgument(!hasUsed(key), "the group has used key %s before: generate a new one", key.abbreviated());
         return key;
     }
 
@@ -285,7 +297,7 @@ final class Configurations {
     void promote(int replicaId) {
         Member holder = chain.newest().holder(replicaId).orElseThrow();
         if (!holder.votes() && !holder.isStandby()) {
-            Configuration next = chain.newest().with(replicaId, new Member(holder.key(), holder.address(), true));
+            Configuration next = chain.newest().with(replicaId, holder.asVoter());
             links.put(next.number(), ChainLink.unsigned(next));
         }
     }

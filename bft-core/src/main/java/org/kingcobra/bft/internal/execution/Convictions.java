@@ -62,6 +62,12 @@ final class Convictions {
         this.history = configurations.chain().groupId();
     }
 
+    /** A recovery clears nobody's record. The new replicas have new keys, so no sanction follows. */
+    void inherit(Convictions old) {
+        old.list().forEach(each -> byNumber.put(each.number(), each));
+        old.evidence.view().forEach(evidence::put);
+    }
+
     void enter(Digest known) {
         history = known;
     }
@@ -167,6 +173,12 @@ final class Convictions {
                         number,
                         charge.replica(),
                         charge.key(),
+                        configurations
+                                .chain()
+                                .newest()
+                                .holder(charge.replica())
+                                .orElseThrow()
+                                .party(),
                         charge.offence(),
                         charge.sequence(),
                         command.client(),
@@ -218,7 +230,8 @@ final class Convictions {
                         each.lift(),
                         newestOf(each.key())
                                 .filter(each::equals)
-                                .flatMap(last -> configurations.successorOf(last.key()))))
+                                .flatMap(last -> configurations.successorOf(last.key()))
+                                .or(each::replacedBy)))
                 .toList();
     }
 
@@ -246,6 +259,7 @@ final class Convictions {
                 old.number(),
                 old.replica(),
                 old.key(),
+                old.party(),
                 old.offence(),
                 old.offenceSequence(),
                 old.accuser(),

@@ -60,7 +60,7 @@ public final class CoreCommands {
     private final SignatureCheck signatures;
     private final CoreState state;
     private final ExecutionLimits rules;
-    private final BiFunction<Integer, ByteString, Reply> reader;
+    private final BiFunction<ClientId, RequestedOperation, Reply> reader;
     private final BitSet readThisBatch = new BitSet();
     private final Set<ClientId> endorsedThisBatch = new TreeSet<>();
     private final Set<ClientId> announcedThisBatch = new TreeSet<>();
@@ -69,7 +69,7 @@ public final class CoreCommands {
             SignatureCheck signatures,
             CoreState state,
             ExecutionLimits rules,
-            BiFunction<Integer, ByteString, Reply> reader) {
+            BiFunction<ClientId, RequestedOperation, Reply> reader) {
         this.reader = reader;
         this.rules = rules;
         this.signatures = signatures;
@@ -203,7 +203,7 @@ public final class CoreCommands {
         readThisBatch.clear();
     }
 
-    Reply apply(Ordered command, MountedServices services) {
+    Reply apply(Ordered command, MountedServices services, CommandContext context) {
         state.space.work().spend(parsingSteps(command.payload()));
         try {
             HostCommand decoded = decode(command.payload());
@@ -213,8 +213,14 @@ public final class CoreCommands {
                 case REJOIN -> rejoin(command, decoded.getRejoin().getNonce());
                 case READ ->
                     reader.apply(
-                            decoded.getRead().getService(), decoded.getRead().getQuery());
-                case AUTHORITY -> govern(command, decoded.getAuthority(), services);
+                            command.client(),
+                            new RequestedOperation(
+                                    decoded.getRead().getService(),
+                                    decoded.getRead().getQuery()));
+                case AUTHORITY ->
+                    decoded.getAuthority().hasRequest()
+                            ? context.approve(decoded.getAuthority())
+                            : govern(command, decoded.getAuthority(), services);
                 case ENDORSE ->
                     endorsedThisBatch.add(command.client()) // Each costs a signature check.
                             ? state.configurations.endorse(command, decoded.getEndorse(), signatures)
@@ -230,7 +236,7 @@ public final class CoreCommands {
                             : Reply.refused(CoreStatus.ACCUSATION_REFUSED, "expected the voter's latest operation");
                 case TAKE_OVER -> state.sanctions.takeOver(command, decoded.getTakeOver());
                 case RECALL -> checkRecall(command, decoded.getRecall());
-                case FAULT_RECORD, EVIDENCE_OF -> query(command.payload());
+                case FAULT_RECORD, EVIDENCE_OF, PROPOSALS_AFTER -> query(command.client(), command.payload());
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
         } catch (InvalidProtocolBufferException e) {
@@ -254,16 +260,20 @@ public final class CoreCommands {
         return Reply.DONE;
     }
 
-    /** Answers a question about the record of faults. Any client may ask, so it pays a step for each byte. */
-    Reply query(ByteString query) {
+    /** Answers a question about the faults or the proposals. It pays a step for each byte. */
+    Reply query(ClientId client, ByteString query) {
         state.space.work().count(parsingSteps(query));
-        Optional<ByteString> answer = parse(query)
-                .filter(asked -> asked.hasFaultRecord() || asked.hasEvidenceOf())
-                .map(asked -> asked.hasFaultRecord()
-                        ? RecordCodec.of(FaultRecord.class).encode(state.faultRecord())
-                        : state.convictions.evidence(asked.getEvidenceOf()));
-        answer.ifPresent(bytes -> state.space.work().count(bytes.size()));
-        return answer.map(Reply::done).orElseGet(() -> Reply.refused(CoreStatus.UNKNOWN_SERVICE));
+        HostCommand asked = parse(query).orElse(HostCommand.getDefaultInstance());
+        Reply answer = switch (asked.getCommandCase()) {
+            case FAULT_RECORD -> Reply.done(RecordCodec.of(FaultRecord.class).encode(state.faultRecord()));
+            case EVIDENCE_OF -> Reply.done(state.convictions.evidence(asked.getEvidenceOf()));
+            case PROPOSALS_AFTER ->
+                state.approvals.listAfter(
+                        asked.getProposalsAfter(), client, state.time.get().nowMicros());
+            default -> Reply.refused(CoreStatus.UNKNOWN_SERVICE);
+        };
+        state.space.work().count(answer.result().size());
+        return answer;
     }
 
     /** @param executed the last complete batch */
@@ -297,16 +307,11 @@ public final class CoreCommands {
     }
 
     private Reply govern(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
-        boolean isOfRegistrar =
-                (command.hasPermit() || command.hasRevoke()) && state.permitted.isRegistrar(ordered.client());
-        if (!isOfRegistrar) {
-            return state.approvals.approve(ordered, command, () -> applyApproved(ordered, command, services));
-        }
-        Reply reply = applyApproved(ordered, command, services);
-        if (reply.effective()) {
-            state.approvals.endAbout(command.hasPermit() ? command.getPermit() : command.getRevoke());
-        }
-        return reply;
+        return state.approvals
+                .refusal(ordered.client(), command)
+                .or(() -> state.permitted.editOwn(ordered.client(), command))
+                .orElseGet(() ->
+                        state.approvals.approve(ordered, command, () -> applyApproved(ordered, command, services)));
     }
 
     /** The effect of each command of the authority. {@link Approvals} has checked the keys and the configuration. */
@@ -322,7 +327,7 @@ public final class CoreCommands {
                         command.getUpgrade().getTag(), command.getUpgrade().getVersion(), ordered.sequence());
             case LIFT -> lift(ordered, command.getLift());
             case RESUME -> state.sanctions.resume();
-            case RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
+            case REQUEST, RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
         };
     }
 

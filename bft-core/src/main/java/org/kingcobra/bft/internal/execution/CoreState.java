@@ -78,7 +78,7 @@ final class CoreState {
         // Nothing changes in a group without an authority, so its state leaves these collections out.
         StateSpace governed = !genesis.authorityKeys().isEmpty() ? space : new StateSpace(NAME, journal);
         configurations = new Configurations(genesis, governed, memberships, rules);
-        permitted = new PermittedClients(governed, configurations);
+        permitted = new PermittedClients(governed, configurations, rules);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
         starts = new ReplicaStarts(space);
@@ -89,7 +89,7 @@ final class CoreState {
     }
 
     /**
-     * Takes over the state that outlives a group: its time, the numbers of its events, its client policy and its
+     * Takes over the state that outlives a group: its time, its convictions, the numbers of its events, its client policy and its
      * services' versions. The replicas, their announcements and the clients' results stay behind.
      *
      * @param lastOperation no client of the old group has used a higher number, so none up to it is ever executed here
@@ -103,6 +103,7 @@ final class CoreState {
         events.highestForgotten.set(old.events.highestForgotten.get());
         permitted.inherit(old.permitted);
         versions.inherit(old.versions);
+        convictions.inherit(old.convictions);
         clients.expireUpTo(lastOperation);
         space.journal().commit();
     }
@@ -145,6 +146,7 @@ final class CoreState {
                 .map(member -> new FaultRecord.Entry(
                         member.getKey(),
                         member.getValue().key(),
+                        member.getValue().party(),
                         role(member.getValue()),
                         convicted.contains(member.getValue().key()),
                         memberships.get().last().skipped().contains(member.getKey())))

@@ -26,6 +26,7 @@ import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ServiceVersions.InForce;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
@@ -249,6 +250,21 @@ final class MountedServices {
             }
         }
         return RecordCodec.NEWEST;
+    }
+
+    /** Whether a service in force chooses the readers of a topic. */
+    boolean isGuarded(String topic) {
+        for (Mounted each : mounted) {
+            if (each.service instanceof Dispatcher typed && typed.isGuarded(topic)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean mayRead(Requester reader, String topic) {
+        return mounted.stream()
+                .allMatch(each -> !(each.service instanceof Dispatcher typed) || typed.mayRead(reader, topic));
     }
 
     /** The object that a service's author wrote. */

@@ -3,36 +3,35 @@ package org.kingcobra.bft.internal.remote;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.backup.BackupTaker;
 import org.kingcobra.bft.internal.backup.GroupRecord;
-import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.backup.Successor;
 import org.kingcobra.bft.internal.embedded.EmbeddedGroup;
-import org.kingcobra.bft.internal.log.FileStorage;
-import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
@@ -40,11 +39,11 @@ import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.MalformedStateException;
 
 /** Implements {@link Backups}. */
 public final class BackupProvider implements Backups.Provider {
@@ -87,44 +86,56 @@ public final class BackupProvider implements Backups.Provider {
                 "expected options without a genesis and an authority: a recovered group gets a new genesis");
         Path folder = options.folder().get().path();
         requireNew(folder, from);
-        StoredGroup stored = new StoredGroup(from, GroupFolder.enclosingRecord(from), Optional.empty());
-        if (stored.group().chain().newest().authority().isPresent()) {
+        LostGroup lost = new LostGroup(from, Optional.empty(), mounts);
+        if (lost.chain().newest().authority().isPresent()) {
             throw new IOException(
                     "the group in " + from
                             + " has an authority, which an embedded group in a folder cannot keep: recover it as a group on several machines");
         }
-        StoredGroup.Restored old = restore(stored, mounts);
         List<Identity> keys = keys(n);
         Genesis genesis = new Genesis(Identities.nonce(), Lists.transform(keys, Identity::id));
-        GroupConfig.Rules rules = ReplicaSetup.rulesForThisHeap(options, n);
-        GroupRecord group = mounting(new GroupRecord(genesis, withPages(rules, stored)), mounts);
-        seed(new Successor(old.host(), group, keys), folder, n);
-        GroupFolder.describe(folder, group, keys);
-        return report(stored, old, genesis);
+        GroupConfig.Rules rules = lost.rules(Optional.of(ReplicaSetup.rulesForThisHeap(options, n)));
+        seed(lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
+        GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);
+        return lost.report(genesis);
     }
 
     @Override
     public Backups.Recovery recover(Path from, Backups.OldGroup known, Backups.NewGroup target, List<Mount> mounts)
             throws IOException {
         requireNew(target.folder(), from);
-        StoredGroup stored = new StoredGroup(
-                from,
-                known.config().map(GroupRecord::of).or(() -> GroupFolder.enclosingRecord(from)),
-                known.config().flatMap(GroupConfig::history));
-        StoredGroup.Restored old = restore(stored, mounts);
-        Optional<Authority> kept = authority(stored, old, known);
-        Optional<Identity> made = kept.isPresent() ? Optional.empty() : Optional.of(Identities.generate());
+        LostGroup lost = new LostGroup(from, known.config(), mounts);
+        Configuration last = lost.chain().newest();
+        requireOwner(last, known.authority());
+        Optional<Identity> made = last.authority().isPresent() ? Optional.empty() : Optional.of(Identities.generate());
         Authority authority =
-                kept.orElseGet(() -> Authority.of(made.orElseThrow().id()));
-        List<Identity> keys = keys(target.replicas().size());
-        GroupConfig.Rules rules = withPages(target.rules().orElse(stored.group().rules()), stored);
-        Genesis genesis = new Genesis(
-                rules.commitIn(Identities.nonce()),
-                Lists.transform(keys, Identity::id),
-                authority.keys(),
-                authority.threshold());
+                last.authority().orElseGet(() -> Authority.of(made.orElseThrow().id()));
+        long clockMicros = nowMicros();
+        Optional<Succession> succession =
+                known.config().filter(unused -> made.isEmpty()).map(old -> lost.succession(old, clockMicros));
+
         SortedMap<Integer, Address> addresses = new TreeMap<>();
-        target.replicas().forEach(address -> addresses.put(addresses.size(), address));
+        (target.replicas().isEmpty() ? addressesOf(last, known) : target.replicas())
+                .forEach(address -> addresses.put(addresses.size(), address));
+        int voters = target.replicas().isEmpty() ? last.size().n() : addresses.size();
+        List<Identity> keys = keys(addresses.size());
+        List<ClientId> ids = Lists.transform(keys, Identity::id);
+        GroupConfig.Rules rules = lost.rules(target.rules());
+        Genesis genesis = new Genesis(
+                        rules.commitIn(Identities.nonce()),
+                        ids.subList(0, voters),
+                        authority.keys(),
+                        authority.threshold())
+                .withStandbys(ids.subList(voters, ids.size()))
+                .withCharter(succession
+                        .map(Succession::origin)
+                        .map(Charter.NONE::withOrigin)
+                        .orElse(Charter.NONE));
+        Map<ClientId, ByteString> consents = new TreeMap<>();
+        known.authority().stream()
+                .filter(key -> authority.includes(key.id()))
+                .forEach(key -> consents.put(key.id(), key.sign(Succession.statement(genesis.groupId()))));
+
         SortedMap<String, ClientId> clients =
                 new TreeMap<>(known.config().map(GroupConfig::clients).orElse(ImmutableSortedMap.of()));
         made.ifPresent(key -> clients.put(GroupConfig.AUTHORITY, key.id()));
@@ -136,12 +147,43 @@ public final class BackupProvider implements Backups.Provider {
                 clients,
                 known.config().map(GroupConfig::services).orElse(ImmutableSortedMap.of()),
                 target.folder(),
-                Optional.of(genesis.groupId()));
-        seed(new Successor(old.host(), mounting(GroupRecord.of(config), mounts), keys), target.folder(), keys.size());
+                Optional.of(genesis.groupId()),
+                succession.map(unsigned -> unsigned.with(consents)));
+        seed(
+                lost.successor(genesis, rules, config.services(), clockMicros),
+                keys.subList(0, voters),
+                keys.size(),
+                target.folder());
         made.ifPresent(key -> config.saveIdentity(GroupConfig.AUTHORITY, key));
         addresses.keySet().forEach(id -> config.saveIdentity("replica-" + id, keys.get(id)));
         config.save(target.folder().resolve(GroupConfig.FILE_NAME));
-        return report(stored, old, genesis);
+        return lost.report(genesis);
+    }
+
+    @Override
+    public Backups.Rebuilt rebuild(
+            Path from, GroupConfig old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
+            throws IOException {
+        return new PartyRecovery(new LostGroup(from, Optional.of(old), mounts), old, parties, rules);
+    }
+
+    private static long nowMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+    }
+
+    /** The voters come first, and then the standbys. A configuration has only the addresses that a change has named. */
+    private static List<Address> addressesOf(Configuration last, Backups.OldGroup known) {
+        List<Address> addresses = new ArrayList<>();
+        for (int id : Iterables.concat(last.voters(), Sets.filter(last.members().keySet(), last::isStandby))) {
+            addresses.add(last.holder(id)
+                    .map(Configuration.Member::address)
+                    .filter(text -> !text.isEmpty())
+                    .map(Address::parse)
+                    .or(() -> known.config().map(config -> config.addresses().get(id)))
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "replica " + id + " has no known address: name the hosts of the new group")));
+        }
+        return addresses;
     }
 
     private static void requireNew(Path folder, Path from) throws IOException {
@@ -159,36 +201,18 @@ public final class BackupProvider implements Backups.Provider {
         }
     }
 
-    private static StoredGroup.Restored restore(StoredGroup stored, List<Mount> mounts) throws IOException {
-        try {
-            StoredGroup.Restored old = stored.restore(mounts);
-            if (!old.host().hasServices()) {
-                throw new IOException(old.source()
-                        + " holds no certified batch with a state of the services: use another folder or backup");
-            }
-            return old;
-        } catch (MalformedStateException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    /** The newest authority that the state, the files or the group.yaml know. The operator must hold enough of its keys. */
-    private static Optional<Authority> authority(StoredGroup stored, StoredGroup.Restored old, Backups.OldGroup known)
-            throws IOException {
-        Optional<Authority> authority = Collections.max(
-                        List.of(
-                                stored.group().chain().newest(),
-                                old.host().configurations().newest()),
-                        Comparator.comparingLong(Configuration::number))
-                .authority();
-        if (authority.isPresent() && !authority.get().isMetBy(Lists.transform(known.authority(), Identity::id))) {
+    /** One machine may make all new keys only if the group has one owner, who must hold enough keys of its newest authority. */
+    private static void requireOwner(Configuration last, List<Identity> keys) throws IOException {
+        Optional<Authority> authority = last.authority();
+        if (!last.parties().isEmpty()) {
+            throw new IOException(
+                    "the group belongs to parties, and each must rebuild the state itself: recover it from new cards, with --cards or Backups.rebuild");
+        } else if (authority.isPresent() && !authority.get().isMetBy(Lists.transform(keys, Identity::id))) {
             throw new IOException(
                     "a recovery needs the old group's authority, which is " + authority.get() + ", but got the keys "
-                            + known.authority().stream()
-                                    .map(key -> key.id().abbreviated())
-                                    .toList() + ": give its key files, and the old group.yaml");
+                            + keys.stream().map(key -> key.id().abbreviated()).toList()
+                            + ": give its key files, and the old group.yaml");
         }
-        return authority;
     }
 
     private static List<Identity> keys(int replicas) {
@@ -197,60 +221,15 @@ public final class BackupProvider implements Backups.Provider {
                 .toList();
     }
 
-    /** The size of pages decides how a state and its archive are laid out, so it stays. */
-    private static GroupConfig.Rules withPages(GroupConfig.Rules rules, StoredGroup stored) {
-        return new GroupConfig.Rules(
-                rules.window(),
-                rules.checkpointInterval(),
-                rules.clientsMax(),
-                rules.rememberedBytesMax(),
-                stored.group().rules().pageBytes(),
-                rules.batchEnvelopesMax(),
-                rules.envelopeBytesMax(),
-                rules.storedMebibytesMax());
-    }
-
-    private static GroupRecord mounting(GroupRecord group, List<Mount> mounts) {
-        return group.with(group.chain(), GroupRecord.ServiceRecord.of(mounts));
-    }
-
-    /** The file that makes the folder a group comes later, so an interrupted recovery leaves nothing that starts. */
-    private static void seed(Successor successor, Path folder, int replicas) throws IOException {
-        for (int id = 0; id < replicas; id++) {
-            Path replica = GroupFolder.replica(folder, id);
-            try (FileStorage files = FileStorage.open(replica)) {
-                successor.seed(id, files);
-                GroupFolder.write(replica, files, () -> Storage.Outcome.WRITTEN);
-            } catch (IOException e) {
-                throw new IOException(e.getMessage() + ". Delete " + folder + " before you try again", e);
+    private static void seed(Successor successor, List<Identity> voters, int replicas, Path folder) throws IOException {
+        SortedMap<Integer, ByteString> votes = new TreeMap<>();
+        voters.forEach(key -> votes.put(votes.size(), successor.vote(votes.size(), key)));
+        try {
+            for (int id = 0; id < replicas; id++) {
+                LostGroup.seed(successor, id, votes, GroupFolder.replica(folder, id));
             }
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + ". Delete " + folder + " before you try again", e);
         }
-    }
-
-    private static Backups.Recovery report(StoredGroup stored, StoredGroup.Restored old, Genesis genesis) {
-        long sequence = old.host().sequence();
-        List<String> warnings = new ArrayList<>();
-        if (stored.votedSequence() > sequence) {
-            warnings.add("The files know of batches up to " + stored.votedSequence()
-                    + ", but no certified decisions lead there. Clients may have been"
-                    + " told that those batches were executed. Another replica's folder may reach further.");
-        }
-        old.differingSequence()
-                .ifPresent(batch -> warnings.add("By batch " + batch
-                        + " the given services have answered differently than the old group's replicas say they did. Do not use the new group:"
-                        + " recover again with the old group's release, or from another folder."));
-        long newest = stored.group().chain().newest().number();
-        if (old.configuration() < newest) {
-            warnings.add("The keys of configuration " + old.configuration()
-                    + " have signed this state, and the group has since reached configuration " + newest
-                    + ". If keys were retired because they had leaked, make sure that the source is your own.");
-        }
-        Instant time = Instant.EPOCH.plus(old.host().agreedTimeMicros(), ChronoUnit.MICROS);
-        if (Duration.between(time, Instant.now()).toDays() >= GroupOptions.EngineSettings.CLOCK_JUMP_DAYS_MAX - 1) {
-            warnings.add("Agreed time continues from " + time
-                    + ". So large a jump needs consent: start the replicas with --confirm-date and today's date.");
-        }
-        return new Backups.Recovery(
-                genesis, stored.group().genesis().groupId(), old.source(), sequence, time, warnings);
     }
 }

@@ -298,6 +298,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             return new MemberStatus(
                     replicaId,
                     holder.key(),
+                    holder.party(),
                     address,
                     holder.votes(),
                     holder.isStandby(),
@@ -323,6 +324,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         return new MemberStatus(
                 replicaId,
                 holder.key(),
+                holder.party(),
                 address,
                 holder.votes(),
                 holder.isStandby(),

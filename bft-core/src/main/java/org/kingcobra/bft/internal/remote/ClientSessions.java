@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.runtime.GroupAccess;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
@@ -105,6 +106,27 @@ final class ClientSessions {
         @Override
         public boolean isBanned() {
             return key.isBanned;
+        }
+    }
+
+    /** Sends the events of one topic as frames. */
+    private record TopicSink(Session session, String topic) implements GroupAccess.EventSink {
+        @Override
+        public ClientId reader() {
+            return session.connection.key();
+        }
+
+        @Override
+        public void receive(int replica, SignedReply reply) {
+            if (session.isPermitted) {
+                session.connection.send(
+                        FrameKind.EVENT,
+                        LinkEvent.newBuilder()
+                                .setTopic(topic)
+                                .setReply(reply)
+                                .build()
+                                .toByteString());
+            }
         }
     }
 
@@ -261,17 +283,7 @@ final class ClientSessions {
             session.connection.close("it subscribes to too many topics");
             return;
         }
-        ReplySink sink = (from, reply) -> {
-            if (session.isPermitted) {
-                session.connection.send(
-                        FrameKind.EVENT,
-                        LinkEvent.newBuilder()
-                                .setTopic(topic)
-                                .setReply(reply)
-                                .build()
-                                .toByteString());
-            }
-        };
+        TopicSink sink = new TopicSink(session, topic);
         session.topics.put(topic, sink);
         subscriptions++;
         session.key.subscriptions++;

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.remote;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -23,10 +24,12 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -77,22 +80,47 @@ final class GroupFile {
         }
     }
 
+    private static Genesis genesis(Section first, SortedMap<String, String> settings, Optional<Succession> succession) {
+        SortedMap<Integer, ClientId> keys = first.section("keys").entries(GroupFile::number, GroupFile::key);
+        List<ClientId> authority =
+                first.words("authority").stream().map(GroupFile::key).toList();
+        int threshold = first.optionalText("threshold").map(GroupFile::number).orElse(authority.size());
+        SortedMap<ClientId, String> parties = new TreeMap<>();
+        List<String> names = first.words("parties");
+        checkArgument(names.size() <= authority.size(), "expected a key of the authority for each party");
+        for (int i = 0; i < names.size(); i++) {
+            parties.put(authority.get(i), names.get(i));
+        }
+        return new Genesis(bytes(first.text("nonce")), List.copyOf(keys.values()), authority, threshold)
+                .withStandbys(
+                        first.words("standbys").stream().map(GroupFile::key).toList())
+                .withCharter(
+                        new Charter(parties, first.words("operators"), settings, succession.map(Succession::origin)));
+    }
+
+    private static Succession succession(Section fields, Path folder) {
+        Succession read = new Succession(
+                decode(fields.section("predecessor"), folder),
+                Long.parseLong(fields.text("batch")),
+                new Digest(bytes(fields.text("chainHead"))),
+                new Digest(bytes(fields.text("state"))),
+                Long.parseLong(fields.text("clockMicros")),
+                fields.section("consents").entries(GroupFile::key, ByteString::fromHex));
+        fields.end();
+        return read;
+    }
+
     private static GroupConfig decode(Section all, Path folder) {
         Section first = all.section("genesis");
-        SortedMap<Integer, ClientId> keys = first.section("keys").entries(GroupFile::number, GroupFile::key);
-        List<ClientId> authority = first.optionalText("authority").stream()
-                .flatMap(Splitter.on(' ')::splitToStream)
-                .map(GroupFile::key)
-                .toList();
-        int threshold = first.optionalText("threshold").map(GroupFile::number).orElse(authority.size());
-        Genesis genesis = new Genesis(bytes(first.text("nonce")), List.copyOf(keys.values()), authority, threshold)
-                .withStandbys(first.optionalText("standbys").stream()
-                        .flatMap(Splitter.on(' ')::splitToStream)
-                        .map(GroupFile::key)
-                        .toList());
+        SortedMap<String, String> settings = all.section("services").entries(name -> name, value -> value);
+        Optional<Succession> succession = all.fields.containsKey("succession")
+                ? Optional.of(succession(all.section("succession"), folder))
+                : Optional.empty();
+        Genesis genesis = genesis(first, settings, succession);
         checkArgument(
                 bytes(all.text("group")).equals(genesis.groupId().bytes()),
-                "expected the genesis that the group id covers: restore the file");
+                "expected the %s that the group id covers: restore the file",
+                genesis.charter().equals(Charter.NONE) ? "genesis" : "genesis, settings and succession");
         Section limits = all.section("rules");
         GroupConfig.Rules rules = new GroupConfig.Rules(
                 number(limits.text("window")),
@@ -109,12 +137,11 @@ final class GroupFile {
                 rules,
                 all.section("replicas").entries(GroupFile::number, Address::parse),
                 all.section("clients").entries(name -> name, GroupFile::key),
-                all.section("services").entries(name -> name, value -> value),
+                settings,
                 folder,
-                all.optionalText("history").map(text -> new Digest(bytes(text))));
-        for (Section read : List.of(all, first, limits)) {
-            checkArgument(read.fields.isEmpty(), "found unknown fields in %s: %s", read.name, read.fields.keySet());
-        }
+                all.optionalText("history").map(text -> new Digest(bytes(text))),
+                succession);
+        List.of(all, first, limits).forEach(Section::end);
         return config;
     }
 
@@ -145,7 +172,7 @@ final class GroupFile {
         return Maps.transformValues(pages, page -> Base64.getEncoder().encodeToString(page.toByteArray()));
     }
 
-    static void write(GroupConfig config, Path file) {
+    private static Map<String, Object> genesisOf(GroupConfig config) {
         Map<String, Object> first = new LinkedHashMap<>();
         first.put("nonce", hex(config.genesis().nonce()));
         List<ClientId> authority = config.genesis().authorityKeys();
@@ -167,6 +194,33 @@ final class GroupFile {
                             .map(key -> hex(key.key()))
                             .collect(Collectors.joining(" ")));
         }
+        Charter charter = config.genesis().charter();
+        if (!charter.parties().isEmpty()) {
+            first.put("parties", String.join(" ", charter.parties().values()));
+            first.put("operators", String.join(" ", charter.operators()));
+        }
+        return first;
+    }
+
+    private static Map<String, Object> encode(Succession succession) {
+        Map<String, String> consents = new TreeMap<>();
+        succession.consents().forEach((key, signature) -> consents.put(hex(key.key()), hex(signature)));
+        return ImmutableMap.of(
+                "batch",
+                succession.sequence(),
+                "chainHead",
+                succession.chainHead().toString(),
+                "state",
+                succession.state().toString(),
+                "clockMicros",
+                succession.clockMicros(),
+                "consents",
+                consents,
+                "predecessor",
+                encode(succession.predecessor()));
+    }
+
+    private static Map<String, Object> encode(GroupConfig config) {
         Map<String, Object> rules = new LinkedHashMap<>();
         rules.put("window", config.rules().window());
         rules.put("checkpointInterval", config.rules().checkpointInterval());
@@ -181,16 +235,21 @@ final class GroupFile {
         config.history().ifPresent(history -> all.put("history", history.toString()));
         all.put("replicas", Maps.transformValues(config.addresses(), Address::toString));
         all.put("clients", Maps.transformValues(config.clients(), key -> hex(key.key())));
-        all.put("services", config.services());
-        all.put("genesis", first);
+        all.put("services", new TreeMap<>(config.services())); // A shared map would be written as an alias.
+        all.put("genesis", genesisOf(config));
         all.put("rules", rules);
         if (config.chain().newest().number() > 0) {
             all.put("chain", pages(config));
         }
+        config.succession().ifPresent(succession -> all.put("succession", encode(succession)));
+        return all;
+    }
+
+    static void write(GroupConfig config, Path file) {
         String text = new Dump(DumpSettings.builder()
                         .setDefaultFlowStyle(FlowStyle.BLOCK)
                         .build())
-                .dumpToString(all);
+                .dumpToString(encode(config));
         try {
             GroupFolder.replace(file, ByteString.copyFromUtf8(HEADER + text));
         } catch (IOException e) {
@@ -242,6 +301,14 @@ final class GroupFile {
 
         Optional<String> optionalText(String field) {
             return fields.containsKey(field) ? Optional.of(text(field)) : Optional.empty();
+        }
+
+        List<String> words(String field) {
+            return optionalText(field).map(Splitter.on(' ')::splitToList).orElse(List.of());
+        }
+
+        void end() {
+            checkArgument(fields.isEmpty(), "found unknown fields in %s: %s", name, fields.keySet());
         }
 
         String text(String field) {

@@ -64,6 +64,7 @@ import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.runtime.Workers;
+import org.kingcobra.bft.internal.signer.AgentIdentity;
 import org.kingcobra.bft.internal.wire.BootRecord;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
@@ -158,8 +159,14 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     static ReplicaServer join(
             GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         InetSocketAddress address = listenAddress(config, id, options);
-        Self member =
-                new Self(config.genesis(), id, options.identity().orElseGet(() -> config.identity("replica-" + id)));
+        Self member = new Self(
+                config.genesis(),
+                id,
+                options.identity().orElseGet(() -> config.identity(config.keys().nameOfReplica(id))));
+        if (member.identity() instanceof AgentIdentity) {
+            throw new GroupStartException(
+                    "a replica signs several times for each batch, so its key cannot stay in an agent: give it a key file");
+        }
         checkKey(config.chain(), id, member.identity().id());
         Path data = options.data().orElse(GroupFolder.replica(config.keyFolder(), id));
         ReplicaSetup setup = ReplicaSetup.networked(config, options, data, mounts);

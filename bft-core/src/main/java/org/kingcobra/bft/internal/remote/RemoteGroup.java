@@ -244,7 +244,7 @@ abstract class RemoteGroup extends ClientRuntime {
     }
 
     @Override
-    public void subscribe(String topic, ReplySink sink) {
+    public void subscribe(String topic, EventSink sink) {
         ByteString name = ByteString.copyFromUtf8(topic);
         synchronized (topics) {
             checkArgument(

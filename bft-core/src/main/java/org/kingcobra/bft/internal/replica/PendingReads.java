@@ -117,7 +117,10 @@ public final class PendingReads {
             check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
             boolean isPermitted = state.archive().guard(() -> state.permits(request.client()));
             Reply reply = isPermitted
-                    ? state.read(request.query().service(), request.query().payload())
+                    ? state.read(
+                            request.client(),
+                            request.query().service(),
+                            request.query().payload())
                     : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
             stepsLeft -= READ_STEPS + (isPermitted ? state.readSteps() : 0);
             request.reply()

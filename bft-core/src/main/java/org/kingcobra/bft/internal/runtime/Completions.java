@@ -11,6 +11,7 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -84,6 +85,17 @@ final class Completions {
     void fail(ClientEffect.Undecided<Awaited> undecided) {
         int n = group.genesis().size().n();
         fail(undecided.callers(), new NoQuorumReplyException(undecided.first(), n));
+    }
+
+    void fail(ClientEffect.Unsigned<Awaited> unsigned) {
+        complete(unsigned.callers(), 0, (future, i) -> {
+            ClientException failure = unsigned.wereSent()
+                    ? IndeterminateOutcomeException.forgotten(following(unsigned.first(), i))
+                    : new NotSentException(
+                            "the signer has failed: " + unsigned.cause().getMessage());
+            failure.addSuppressed(unsigned.cause());
+            future.completeExceptionally(failure);
+        });
     }
 
     static CompletableFuture<Reply> completed(OperationId operation, Reply reply) {

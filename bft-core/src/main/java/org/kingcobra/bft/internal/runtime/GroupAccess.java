@@ -10,6 +10,7 @@ import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
@@ -77,7 +78,7 @@ public interface GroupAccess {
 
     void later(Runnable task, long delayNanos);
 
-    void subscribe(String topic, ReplySink sink);
+    void subscribe(String topic, EventSink sink);
 
     /** As {@link org.kingcobra.bft.Client#awaitConnected}. */
     default void awaitConnected() {}
@@ -110,5 +111,10 @@ public interface GroupAccess {
         default void afterReplies(Runnable task) {
             task.run();
         }
+    }
+
+    /** Receives the events of one topic that its client may read. */
+    interface EventSink extends ReplySink {
+        ClientId reader();
     }
 }

@@ -309,6 +309,8 @@ public final class GroupClient implements Client, ReplySink {
             faults.overloaded(overloaded.reasons());
         } else if (effect instanceof ClientEffect.Undecided<Awaited> undecided) {
             completions.fail(undecided);
+        } else if (effect instanceof ClientEffect.Unsigned<Awaited> unsigned) {
+            completions.fail(unsigned);
         } else if (effect instanceof ClientEffect.Overdue<Awaited> overdue) {
             completions.fail(overdue, options.timeoutMillis());
         } else if (effect instanceof ClientEffect.Blame<Awaited> blame) {
@@ -604,7 +606,7 @@ public final class GroupClient implements Client, ReplySink {
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
         Subscription made = actAndGet(() -> {
             checkOpen();
-            TopicSubscription subscription = new TopicSubscription(topic, listener, group, faults, this::accuse);
+            TopicSubscription subscription = new TopicSubscription(id(), topic, listener, group, faults, this::accuse);
             subscriptions.add(subscription);
             return () -> {
                 subscription.close();

@@ -1,11 +1,13 @@
 package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
@@ -35,10 +37,13 @@ public final class ReplySender implements ReplyRouter.Out {
     private final Identity identity;
     private final Links links;
     private final Map<ClientInstance, ReplySink> clients = new ConcurrentHashMap<>();
-    private final Map<String, Set<ReplySink>> subscribers = new ConcurrentHashMap<>();
+    private final Map<String, Set<GroupAccess.EventSink>> subscribers = new ConcurrentHashMap<>();
 
     private volatile Configuration configuration;
     private volatile Digest history;
+
+    /** Whether a client may read a topic after the batch that is being answered. For the replica's thread alone. */
+    private BiPredicate<ClientId, String> readers = (client, topic) -> false;
 
     public ReplySender(Self member, Links links) {
         this.configuration = Configuration.first(member.genesis().replicas());
@@ -81,13 +86,21 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     /** Called on the replica's thread. */
-    public void send(DecidedBatch batch, Execution execution) {
+    public void send(DecidedBatch batch, Execution execution, BiPredicate<ClientId, String> mayRead) {
+        Map<Map.Entry<ClientId, String>, Boolean> asked =
+                new HashMap<>(); // A key may have many instances, and a topic many events.
+        readers = (client, topic) ->
+                asked.computeIfAbsent(Map.entry(client, topic), unused -> mayRead.test(client, topic));
         router.onExecuted(batch, execution, SignedReplies.attestation(genesis, history, replica, execution));
     }
 
     @Override
     public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
-        sinks(answer).forEach(sink -> send(sink, reply.get()));
+        answer.client().map(clients::get).ifPresent(sink -> send(sink, reply.get()));
+        answer.topic()
+                .ifPresent(topic -> subscribers.getOrDefault(topic, Set.of()).stream()
+                        .filter(sink -> readers.test(sink.reader(), topic))
+                        .forEach(sink -> send(sink, reply.get())));
     }
 
     @Override
@@ -122,15 +135,6 @@ public final class ReplySender implements ReplyRouter.Out {
         links.answer(replica, reply, received -> sink.receive(replica, received));
     }
 
-    private Set<ReplySink> sinks(Execution.Answer answer) {
-        Optional<ReplySink> client = answer.client().map(clients::get);
-        return client.isPresent()
-                ? Set.of(client.get())
-                : answer.topic()
-                        .map(topic -> subscribers.getOrDefault(topic, Set.of()))
-                        .orElse(Set.of());
-    }
-
     public void attach(ClientInstance client, ReplySink sink) {
         clients.put(client, sink);
     }
@@ -144,9 +148,9 @@ public final class ReplySender implements ReplyRouter.Out {
         clients.remove(client);
     }
 
-    public void subscribe(String topic, ReplySink sink) {
+    public void subscribe(String topic, GroupAccess.EventSink sink) {
         subscribers.compute(topic, (unused, sinks) -> {
-            Set<ReplySink> all = sinks == null ? new CopyOnWriteArraySet<>() : sinks;
+            Set<GroupAccess.EventSink> all = sinks == null ? new CopyOnWriteArraySet<>() : sinks;
             all.add(sink);
             return all;
         });

@@ -873,7 +873,7 @@ public final class RunningReplica implements ReplicaHandle {
             hasServedClient |= replies.answersClient(execution);
             executedSequence = Math.max(executedSequence, execution.sequence());
             if (isRunning()) {
-                replies.send(batch, execution);
+                replies.send(batch, execution, node.host()::mayRead);
             }
             logSwitches();
             long batchBytes =

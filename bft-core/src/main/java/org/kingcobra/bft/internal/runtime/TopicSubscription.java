@@ -13,11 +13,11 @@ import org.kingcobra.bft.Client.Subscription;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
 
 /** Events of one topic, each accepted on f+1 signed copies and handed on in order of number. */
 final class TopicSubscription implements Subscription {
@@ -37,7 +37,8 @@ final class TopicSubscription implements Subscription {
     private final Executor mailbox;
     private final Executor listening;
     private final AtomicLong untoldBytes = new AtomicLong();
-    private final ReplySink sink = new Sink();
+    private final ClientId reader;
+    private final Sink sink = new Sink();
     private final TreeMap<Long, ReplyCollector> waiting = new TreeMap<>();
     private final TreeMap<Long, ReplyCollector> handedOn = new TreeMap<>();
     private final Map<Integer, Copies> copies = new TreeMap<>();
@@ -77,11 +78,13 @@ final class TopicSubscription implements Subscription {
     }
 
     TopicSubscription(
+            ClientId reader,
             String topic,
             Consumer<TopicEvent> listener,
             GroupAccess group,
             FaultLog faults,
             Consumer<ReplyCollector.Dispute> accuser) {
+        this.reader = reader;
         this.accuser = accuser;
         this.topic = topic;
         this.listener = listener;
@@ -92,7 +95,12 @@ final class TopicSubscription implements Subscription {
         group.subscribe(topic, sink);
     }
 
-    private final class Sink implements ReplySink {
+    private final class Sink implements GroupAccess.EventSink {
+        @Override
+        public ClientId reader() {
+            return reader;
+        }
+
         @Override
         public void receive(int replica, SignedReply reply) {
             mailbox.execute(() -> process(replica, reply));
@@ -124,7 +132,10 @@ final class TopicSubscription implements Subscription {
         if (makeRoom(replica, number, reply.getSerializedSize())) {
             collect(replica, reply, number);
         }
-        started &= !isStuck();
+        if (started && isStuck(/* isGuarded= */ !told.get().getSalt().isEmpty())) {
+            started = false;
+            Optional.ofNullable(waiting.get(number)).ifPresent(collector -> advance(collector, number));
+        }
     }
 
     /** A client that has not connected yet knows no history. */
@@ -167,6 +178,10 @@ final class TopicSubscription implements Subscription {
                 unused -> ReplyCollector.ofEvents(() -> group.configurations().newest(), faults::verify));
         collector.add(replica, reply);
         suspectUnsigned(collector);
+        advance(collector, number);
+    }
+
+    private void advance(ReplyCollector collector, long number) {
         boolean isStart = started
                 ? number > nextNumber && isFirst(collector)
                 : collector.isSupportedBy(group.configurations().newest().size().responsive());
@@ -204,15 +219,15 @@ final class TopicSubscription implements Subscription {
     }
 
     /**
-     * Whether the next event will never get its copies, since they were dropped: n-f replicas speak of later ones, so f+1 correct ones
+     * Whether the next event will never get its copies, since they were dropped or a guard has withheld them: n-f replicas speak of later ones, so f+1 correct ones
      * have told it. The subscription then starts anew, and the numbers of the events show what is left out.
      */
-    private boolean isStuck() {
+    private boolean isStuck(boolean isGuarded) {
         long beyond = copies.values().stream()
                 .filter(told -> told.newest > nextNumber)
                 .count();
         return beyond >= group.configurations().newest().size().responsive()
-                && copies.values().stream().anyMatch(told -> told.dropped);
+                && (isGuarded || copies.values().stream().anyMatch(told -> told.dropped));
     }
 
     /**

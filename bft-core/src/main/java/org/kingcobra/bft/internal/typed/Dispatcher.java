@@ -8,6 +8,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.schema.ApiSchema;
 
@@ -49,7 +50,16 @@ public interface Dispatcher extends Service {
     Reply call(NamedRequest request, Ordered command, Context context);
 
     /** Answers a query that it {@link #handles}, as {@link #read} does. */
-    Reply ask(NamedRequest query);
+    Reply ask(NamedRequest query, Requester reader);
+
+    /** Throws a {@link RefusedException} unless a request that it {@link #handles} decodes. It runs no handler. */
+    void check(NamedRequest request);
+
+    /** Whether the version in force chooses the readers of a topic. */
+    boolean isGuarded(String topic);
+
+    /** Whether the service lets this client read the events of a topic now. */
+    boolean mayRead(Requester reader, String topic);
 
     /** Answers an {@link Explain} about a request that it {@link #handles}. It runs no handler. */
     Reply explain(NamedRequest request);

@@ -18,8 +18,10 @@ import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
@@ -93,22 +95,6 @@ class ApprovalsTest {
     }
 
     @Test
-    void aRegistrarEndsOnlyTheApprovalsAboutTheClientThatItEdits() {
-        Identity registrar = ServiceHarness.identity("registrar");
-        Command appoint = AuthorityCommands.serve(ClientPolicy.listedBy(registrar.id()));
-        expect(APPROVAL_RECORDED, group.order(ANN, appoint));
-        expect(DONE, group.order(BEN, appoint));
-        expect(DONE, group.order(registrar, AuthorityCommands.permit(STRANGER)));
-        expect(APPROVAL_RECORDED, group.order(CAT, AuthorityCommands.permit(STRANGER)));
-        expect(APPROVAL_RECORDED, group.order(CAT, CLOSE));
-
-        expect(DONE, group.order(registrar, AuthorityCommands.revoke(STRANGER)));
-
-        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(STRANGER)));
-        expect(DONE, group.order(ANN, CLOSE));
-    }
-
-    @Test
     void aCommandAndItsApprovalsEndWithTheConfigurationThatTheyName() {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         ByteString withheld = group.envelope(BEN, CoreCommands.TAG, CLOSE.in(1));
@@ -124,9 +110,9 @@ class ApprovalsTest {
     }
 
     @Test
-    void anApprovalEndsAfterADayOrWhenItIsRetracted() {
+    void anApprovalEndsAfterAWeekOrWhenItIsRetracted() {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
-        KEYS.subList(0, 2).forEach(key -> group.order(key, CoreCommands.clockReading(Approvals.LIFETIME_MICROS)));
+        KEYS.subList(0, 2).forEach(key -> group.order(key, CoreCommands.clockReading(TimeUnit.DAYS.toMicros(7))));
         expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));
         expect(DONE, group.order(BEN, AuthorityCommands.retract()));
         expect(APPROVAL_RECORDED, group.order(CAT, CLOSE));
@@ -148,7 +134,7 @@ class ApprovalsTest {
         for (int i = 0; i <= Approvals.OPEN_PER_KEY_MAX; i++) {
             ClientId client = new ClientId(Digest.of(new byte[i]).bytes());
             expect(
-                    i < Approvals.OPEN_PER_KEY_MAX ? APPROVAL_RECORDED : RECONFIGURATION_REFUSED,
+                    i < Approvals.OPEN_PER_KEY_MAX ? APPROVAL_RECORDED : CoreStatus.PROPOSAL_REFUSED,
                     group.order(ANN, AuthorityCommands.permit(client)));
         }
         expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));

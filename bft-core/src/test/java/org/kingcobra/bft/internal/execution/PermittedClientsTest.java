@@ -29,7 +29,6 @@ import org.kingcobra.bft.testing.ServiceHarness;
 
 class PermittedClientsTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
-    private static final Identity REGISTRAR = ServiceHarness.identity("registrar");
 
     private final GovernedExecutor group = new GovernedExecutor();
 
@@ -38,18 +37,17 @@ class PermittedClientsTest {
     }
 
     @Test
-    void aRegistrarKeepsTheListAndARefusalIsFinal() throws MalformedStateException {
-        group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.listedBy(REGISTRAR.id())))
-                .orThrow();
-        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(REGISTRAR, AuthorityCommands.serve(ClientPolicy.OPEN)));
+    void theAuthorityKeepsTheListAndARefusalIsFinal() throws MalformedStateException {
+        group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
+
         expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.permit(ALICE.id())));
         ByteString early = depositForAlice(ALICE);
         expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(early));
-        group.order(REGISTRAR, AuthorityCommands.permit(ALICE.id())).orThrow();
+        group.order(AUTHORITY, AuthorityCommands.permit(ALICE.id())).orThrow();
         group.transferState();
         expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(early));
         expect(CoreStatus.DONE, group.order(depositForAlice(ALICE)));
-        group.order(REGISTRAR, AuthorityCommands.revoke(ALICE.id())).orThrow();
+        group.order(AUTHORITY, AuthorityCommands.revoke(ALICE.id())).orThrow();
         expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(depositForAlice(ALICE)));
     }
 

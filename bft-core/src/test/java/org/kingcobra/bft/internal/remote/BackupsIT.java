@@ -136,15 +136,7 @@ class BackupsIT {
         ConfigurationChain root = ConfigurationChain.of(group.config.genesis());
         ConfigurationChain.ChainLink link = ConfigurationChain.ChainLink.unsigned(
                 new Configuration(1, root.newest().members(), Optional.of(Authority.of(ALICE.id()))));
-        GroupConfig known = new GroupConfig(
-                group.config.genesis(),
-                root.trusting(List.of(link)),
-                group.config.rules(),
-                group.config.addresses(),
-                group.config.clients(),
-                group.config.services(),
-                group.config.keyFolder(),
-                Optional.empty());
+        GroupConfig known = group.config.withChain(root.trusting(List.of(link)));
         assertRefused(
                 "its configuration 1 is not the group's",
                 () -> Backups.recover(

@@ -138,7 +138,7 @@ final class FakeGroup implements GroupAccess {
     }
 
     @Override
-    public void subscribe(String topic, ReplySink sink) {
+    public void subscribe(String topic, EventSink sink) {
         sinks.add(sink);
     }
 

@@ -11,13 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
+import org.kingcobra.bft.model.ClientId;
 
 class TopicSubscriptionTest {
     private final FakeGroup group = new FakeGroup();
     private final List<TopicEvent> heard = new ArrayList<>();
     private final FaultLog faults = new FaultLog(Replies.REPLICAS.get(0).id(), group, fault -> {});
     private final TopicSubscription subscription =
-            new TopicSubscription("news", this::hear, group, faults, dispute -> {});
+            new TopicSubscription(ClientId.AUTHORITY, "news", this::hear, group, faults, dispute -> {});
 
     private void hear(TopicEvent event) {
         heard.add(event);
@@ -112,8 +113,8 @@ class TopicSubscriptionTest {
         FakeGroup busy = new FakeGroup();
         busy.listeners = untold::add;
         List<Long> seen = new ArrayList<>();
-        TopicSubscription slow =
-                new TopicSubscription("news", event -> seen.add(event.number()), busy, faults, dispute -> {});
+        TopicSubscription slow = new TopicSubscription(
+                ClientId.AUTHORITY, "news", event -> seen.add(event.number()), busy, faults, dispute -> {});
         ByteString large = ByteString.copyFrom(new byte[1 << 20]);
         int fit = (int) (busy.eventBytesMax >> 20) - 1;
         for (long number = 1; number <= fit + 3; number++) {

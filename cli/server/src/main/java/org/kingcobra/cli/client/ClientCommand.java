@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
@@ -253,6 +253,13 @@ public final class ClientCommand implements Callable<Integer> {
             }
             case INVALID -> throw new UsageException(reply.text());
             case REFUSED, NOT_YET, FAILED -> {
+                String recorded = CoreStatus.APPROVAL_RECORDED.name();
+                if (reply.kind() == TextReply.Kind.FAILED && reply.text().startsWith(recorded)) {
+                    err.println(
+                            "kingcobra: nothing has changed yet:" + reply.text().substring(recorded.length())
+                                    + ". The others use kingcobra reconfigure approve");
+                    yield ExitCode.APPROVALS_NEEDED;
+                }
                 err.println("kingcobra: " + reply);
                 yield ExitCode.FOUND_WRONG;
             }
@@ -283,7 +290,7 @@ public final class ClientCommand implements Callable<Integer> {
             Map<String, ClientId> names = new TreeMap<>(config.clients());
             ClientId key = names.get(name);
             if (key == null) {
-                if (!Files.exists(config.keyFile(name))) {
+                if (!config.keys().has(name)) {
                     config.saveIdentity(name, Identities.generate());
                     spec.commandLine().getErr().println("wrote " + config.keyFile(name));
                 }

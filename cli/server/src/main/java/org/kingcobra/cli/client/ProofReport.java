@@ -63,7 +63,7 @@ final class ProofReport {
     private void explain(Proven.Answered call, FaultRecord record) {
         for (Conviction conviction : record.convictions()) {
             proves.add(
-                    "The group convicted replica " + conviction.replica() + " (key " + AddressBook.hex(conviction.key())
+                    "The group convicted " + conviction.describeReplica() + " (key " + AddressBook.hex(conviction.key())
                             + ") in batch " + conviction.sequence() + ": it " + conviction.describeOffence() + "."
                             + conviction
                                     .lift()

@@ -8,10 +8,12 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.verify.ProofFile;
@@ -36,7 +38,7 @@ public final class VerifyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "FILE", description = "a receipt or a proof")
+    @Parameters(paramLabel = "FILE", description = "a receipt, a proof, or the group.yaml of a recovered group")
     private Path file;
 
     @Option(
@@ -55,6 +57,9 @@ public final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException {
         GroupConfig config = config();
+        if (file.toString().endsWith(".yaml")) {
+            return checkSuccessor(config);
+        }
         List<Mount> mounts = services.isEmpty() && config.services().isEmpty()
                 ? List.of()
                 : services.mounts(config.services(), config.genesis());
@@ -74,6 +79,30 @@ public final class VerifyCommand implements Callable<Integer> {
                                             : "REFUSED: " + SafeText.line(reason) + ".\nThe file proves nothing.\n");
                             return ExitCode.FOUND_WRONG;
                         });
+    }
+
+    private int checkSuccessor(GroupConfig trusted) throws UsageException {
+        if (json || !Files.isReadable(file)) {
+            throw new UsageException("expected a readable group.yaml, which is checked without --json");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        Optional<String> reason;
+        try {
+            GroupConfig next = GroupConfig.load(file);
+            reason = next.succession()
+                    .map(proof -> proof.reasonAgainst(trusted))
+                    .orElse(Optional.of("it succeeds no group"));
+            if (reason.isEmpty()) {
+                Succession proof = next.succession().orElseThrow();
+                out.print("VALID: group " + next.genesis().groupId().abbreviated() + " succeeds group "
+                        + trusted.genesis().groupId().abbreviated() + ".\nIt continues after batch " + proof.sequence()
+                        + ", with the consent of " + proof.authority() + ".\n");
+            }
+        } catch (GroupStartException e) {
+            reason = Optional.of(String.valueOf(e.getMessage()));
+        }
+        reason.ifPresent(why -> out.print("REFUSED: " + SafeText.line(why) + ".\nKeep your own group.yaml.\n"));
+        return reason.isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 
     private GroupConfig config() throws UsageException {

@@ -112,8 +112,8 @@ public final class ConvictionsCommand implements Callable<Integer> {
 
     /** One line: the replica, its offence and the consequence. */
     static String summary(FaultRecord record, Conviction conviction) {
-        return SafeText.line("replica " + conviction.replica() + " " + conviction.describeOffence() + "; "
-                + outcome(record, conviction));
+        return SafeText.line(
+                conviction.describeReplica() + " " + conviction.describeOffence() + "; " + outcome(record, conviction));
     }
 
     private static String outcome(FaultRecord record, Conviction conviction) {
@@ -125,7 +125,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
             return conviction
                     .replacedBy()
                     .map(id -> "replaced by standby " + id)
-                    .orElse("removed by the authority");
+                    .orElse("no longer a member");
         }
         return member.get().isSkipped() ? "skipped as leader" : "still a member";
     }
@@ -156,6 +156,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
                 json.writeStartObject();
                 json.writeNumberField("id", replica.id());
                 json.writeStringField("key", hex(replica.key()));
+                json.writeStringField("party", replica.party());
                 json.writeStringField("role", replica.role().name().toLowerCase(Locale.ROOT));
                 json.writeBooleanField("convicted", replica.isConvicted());
                 json.writeBooleanField("skipped", replica.isSkipped());
@@ -179,6 +180,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
         json.writeNumberField("number", conviction.number());
         json.writeNumberField("replica", conviction.replica());
         json.writeStringField("key", hex(conviction.key()));
+        json.writeStringField("party", conviction.party());
         json.writeStringField("offence", conviction.offence().name());
         json.writeNumberField("offenceBatch", conviction.offenceSequence());
         json.writeStringField("accuser", hex(conviction.accuser()));

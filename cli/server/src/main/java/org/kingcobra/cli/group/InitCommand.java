@@ -1,13 +1,23 @@
 package org.kingcobra.cli.group;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableMap;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
@@ -21,7 +31,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "init",
-        description = "Creates the keys, the certificates and the group.yaml of a new group.",
+        description =
+                "Creates the group.yaml of a new group: from the cards of parties, or with all keys for one owner.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -39,9 +50,57 @@ public final class InitCommand implements Callable<Integer> {
                     + "(default: 0)")
     private int standbys;
 
+    @Mixin
+    private CardOptions cards;
+
+    @Option(
+            names = "--standard-services",
+            description = "with --cards: also run the ledger, market, court, exchange and fusion")
+    private boolean hasStandardServices;
+
+    @Option(
+            names = "--set",
+            paramLabel = "NAME=VALUE",
+            description = "a setting of a standard service, or SERVICE.NAME for one of yours. Repeatable")
+    private Map<String, String> settings = new TreeMap<>();
+
     @Override
     public Integer call() throws UsageException {
-        GroupConfig config = GroupFileOptions.checked(this::create);
+        try {
+            Optional<Consortium> parties = cards.read(target);
+            boolean isStandard = parties.isEmpty() || hasStandardServices;
+            Map<String, String> all =
+                    withOwn(isStandard ? StandardServices.settings(List.of()) : StandardServices.withoutCoins());
+            var unusedButChecked = settings.isEmpty() ? List.of() : StandardServices.mounts(all);
+            return parties.isPresent() ? found(parties.get(), all) : foundAlone();
+        } catch (IOException | IllegalArgumentException | GroupStartException e) {
+            throw new UsageException(SafeText.line(RecoverCommand.describe(e)));
+        }
+    }
+
+    private Map<String, String> withOwn(Map<String, String> defaults) {
+        return ImmutableMap.<String, String>builder()
+                .putAll(defaults)
+                .putAll(settings)
+                .buildKeepingLast();
+    }
+
+    private int found(Consortium parties, Map<String, String> all) throws IOException {
+        checkArgument(standbys == 0, "parties add their standbys later, with kingcobra reconfigure standby");
+        Path file = target.folder.resolve(GroupConfig.FILE_NAME);
+        checkArgument(
+                !Files.exists(file), "%s exists: delete it if its group has never run, or choose another folder", file);
+        GroupConfig config = parties.found(target.rules().orElseGet(GroupConfig.Rules::usual), all, target.folder);
+        Files.createDirectories(target.folder);
+        config.save(file);
+        PrintWriter out = spec.commandLine().getOut();
+        CardOptions.describe(config.genesis(), parties).forEach(line -> out.print(SafeText.line(line) + "\n"));
+        out.print("Wrote " + file + ". Compare the whole id with each party, over a channel that you trust.\n");
+        return ExitCode.OK;
+    }
+
+    private int foundAlone() {
+        GroupConfig config = create();
         PrintWriter out = spec.commandLine().getOut();
         out.print(config.genesis() + " replicas, which tolerates "
                 + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME) + "\n");
@@ -49,7 +108,10 @@ public final class InitCommand implements Callable<Integer> {
                 .forEach((id, address) -> out.print((config.chain().newest().isStandby(id) ? "standby " : "replica ")
                         + id + " at " + address + " needs that file and " + config.keyFile("replica-" + id) + "\n"));
         out.print("client keys: " + String.join(", ", config.clients().keySet()) + "\n");
-        config.passwordWarning(GroupConfig.AUTHORITY)
+        out.print(
+                "You hold every key, so you can forge any receipt. Parties that distrust each other use init --cards.\n");
+        config.keys()
+                .passwordWarning(GroupConfig.AUTHORITY)
                 .ifPresent(warning -> spec.commandLine()
                         .getErr()
                         .println("kingcobra: " + warning + ". The same holds for the other key files"));
@@ -72,7 +134,7 @@ public final class InitCommand implements Callable<Integer> {
                 clients.put(name, key.id());
             }
         }
-        GroupConfig config = made.withClients(clients).withServices(StandardServices.settings(clients));
+        GroupConfig config = made.withClients(clients).withServices(withOwn(StandardServices.settings(clients)));
         config.save(target.folder.resolve(GroupConfig.FILE_NAME));
         return config;
     }

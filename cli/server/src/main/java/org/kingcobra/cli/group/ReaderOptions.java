@@ -1,5 +1,6 @@
 package org.kingcobra.cli.group;
 
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
@@ -17,13 +18,14 @@ final class ReaderOptions {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "read with the key NAME.p12; required if the group serves only listed clients")
+            description =
+                    "read with the key NAME.p12; required if the group serves only listed clients (default for a party: authority)")
     private Optional<String> name = Optional.empty();
 
     /** Throws a {@link ClientException} if no quorum answers in time, or the group does not serve the key. */
     Client connect(GroupConfig config, Duration timeout) throws UsageException {
-        Identity identity =
-                GroupFileOptions.checked(() -> name.map(config::identity).orElseGet(Identities::generate));
+        Identity identity = GroupFileOptions.checked(
+                () -> name.or(() -> ownParty(config)).map(config::identity).orElseGet(Identities::generate));
         Client client = Clients.connect(
                 config,
                 identity,
@@ -36,5 +38,10 @@ final class ReaderOptions {
             client.close();
             throw e;
         }
+    }
+
+    private static Optional<String> ownParty(GroupConfig config) {
+        return Optional.of(GroupConfig.AUTHORITY)
+                .filter(key -> !config.chain().newest().parties().isEmpty() && Files.exists(config.keyFile(key)));
     }
 }

@@ -9,10 +9,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
@@ -22,6 +25,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -77,10 +81,70 @@ public final class ReconfigureCommand implements Callable<Integer> {
             description = "fail unless N is the group's newest configuration")
     private Optional<Long> expected = Optional.empty();
 
+    @Option(names = "--party", paramLabel = "NAME", description = "the party that runs an added or replaced replica")
+    private String operator = "";
+
     /** Without a subcommand it shows the configuration in force. */
     @Override
     public Integer call() throws UsageException {
         return run(authority -> describe(authority.configuration()));
+    }
+
+    @Command(
+            name = "pending",
+            description = "Lists the proposals that wait for approvals, with all that they would do.")
+    int pending() throws UsageException {
+        return connected((client, authority) -> {
+            Authority holders = authority.configuration().authority().orElseThrow();
+            List<String> lines = new ArrayList<>();
+            for (Proposal proposal : authority.proposals()) {
+                lines.add(describe(proposal, client));
+                lines.add(proposal.approvers().stream()
+                        .map(key -> holders.parties().getOrDefault(key, key.abbreviated()))
+                        .collect(Collectors.joining(", ", "  approved by ", "; it needs " + holders.threshold())));
+            }
+            return lines.isEmpty() ? "No proposal is open." : String.join("\n", lines);
+        });
+    }
+
+    @Command(name = "approve", description = "Approves a proposal. It runs at the last approval that it needs.")
+    int approve(@Parameters(paramLabel = "NUMBER") long number) throws UsageException {
+        return connected((client, authority) -> {
+            Proposal proposal = authority.proposals().stream()
+                    .filter(each -> each.number() == number)
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("proposal " + number
+                            + " is not open: it may have run or ended. See kingcobra reconfigure pending"));
+            spec.commandLine()
+                    .getOut()
+                    .append(describe(proposal, client) + "\n")
+                    .flush();
+            Reply reply = authority.approve(proposal);
+            return proposal.command()
+                    .request()
+                    .map(request -> "done: " + new RequestText(client).answer(request, reply))
+                    .orElseGet(() -> "done: " + record(authority, authority.configuration()));
+        });
+    }
+
+    @Command(name = "propose", description = "Proposes that a service's command runs as the authority.")
+    int propose(
+            @Parameters(paramLabel = "NAME") String name,
+            @Parameters(paramLabel = "JSON", defaultValue = "{}") String json)
+            throws UsageException {
+        Map<String, ClientId> names = group.load().clients();
+        return connected((client, authority) -> {
+            RequestText text = new RequestText(client);
+            ByteString request = text.encode(name, json, names);
+            return "done: " + text.answer(request, authority.proposeRequest(request));
+        });
+    }
+
+    @Command(
+            name = "refresh",
+            description = "Brings group.yaml up to date with the changes that others have completed.")
+    int refresh() throws UsageException {
+        return run(authority -> describe(record(authority, authority.configuration())));
     }
 
     @Command(name = "key", description = "Writes a new key to NAME.p12, and prints the public key.")
@@ -91,7 +155,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
             config.saveIdentity(name, identity);
             return identity;
         });
-        config.passwordWarning(name).ifPresent(this::warn);
+        config.keys().passwordWarning(name).ifPresent(this::warn);
         spec.commandLine()
                 .getOut()
                 .print(HexFormat.of().formatHex(made.id().key().toByteArray()) + "\n");
@@ -174,16 +238,25 @@ public final class ReconfigureCommand implements Callable<Integer> {
 
     @Command(
             name = "authority",
-            description = "Hands the group over to these keys. K of them must then run each command.")
+            description = "Hands the group over to these keys. K of them must then approve each command.")
     int authority(
             @Parameters(paramLabel = "K", index = "0") int threshold,
-            @Parameters(paramLabel = "KEY", index = "1..*", arity = "1..*", description = KEY) List<String> names)
+            @Parameters(paramLabel = "[PARTY=]KEY", index = "1..*", arity = "1..*", description = KEY)
+                    List<String> names)
             throws UsageException {
         List<ClientId> keys = new ArrayList<>();
+        SortedMap<ClientId, String> parties = new TreeMap<>();
         for (String name : names) {
-            keys.add(publicKey(name));
+            ClientId key = publicKey(name.substring(name.indexOf('=') + 1));
+            keys.add(key);
+            if (name.contains("=")) {
+                parties.put(key, name.substring(0, name.indexOf('=')));
+            }
         }
-        Authority next = GroupFileOptions.checked(() -> new Authority(keys, threshold));
+        if (parties.isEmpty() && !group.load().chain().newest().parties().isEmpty()) {
+            throw new UsageException("the parties' clients would lose their permits: write each key as PARTY=KEY");
+        }
+        Authority next = GroupFileOptions.checked(() -> new Authority(keys, threshold, parties));
         return run(authority -> describe(record(authority, authority.transferTo(next))));
     }
 
@@ -202,13 +275,13 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return perform(authority -> authority.serve(served == Served.OPEN ? ClientPolicy.OPEN : ClientPolicy.LISTED));
     }
 
-    @Command(name = "permit", description = "Adds a client to the list of permitted clients.")
+    @Command(name = "permit", description = "Adds a client to the list of permitted clients. A party does this alone.")
     int permit(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
         ClientId client = publicKey(key);
         return perform(authority -> authority.permit(client));
     }
 
-    @Command(name = "revoke", description = "Removes a client from the list of permitted clients.")
+    @Command(name = "revoke", description = "Removes a client from the list. A party removes its own alone.")
     int revoke(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
         ClientId client = publicKey(key);
         return perform(authority -> authority.revoke(client));
@@ -247,6 +320,14 @@ public final class ReconfigureCommand implements Callable<Integer> {
                                 + " running replicas mount, got '" + service + "': see kingcobra status")));
     }
 
+    private static String describe(Proposal proposal, Client client) {
+        return "proposal " + proposal.number() + ": "
+                + proposal.command()
+                        .request()
+                        .flatMap(request -> new RequestText(client).request(request))
+                        .orElseGet(proposal.command()::toString);
+    }
+
     private static String describe(Configuration configuration) {
         return configuration
                 + configuration.authority().map(keys -> ", governed by " + keys).orElse("");
@@ -264,6 +345,10 @@ public final class ReconfigureCommand implements Callable<Integer> {
     /** Refuses an address that is malformed or another replica's. */
     private String free(int id, String address) throws UsageException {
         GroupConfig config = group.load();
+        Configuration known = config.chain().newest();
+        if (!known.parties().isEmpty() && known.holder(id).isEmpty() && operator.isEmpty()) {
+            throw new UsageException("name the party that runs replica " + id + " with --party");
+        }
         Map<Integer, Address> members = Maps.filterKeys(
                 config.addresses(),
                 replicaId -> config.chain().newest().holder(replicaId).isPresent());
@@ -280,19 +365,23 @@ public final class ReconfigureCommand implements Callable<Integer> {
     }
 
     private int run(Function<GroupAuthority, ?> action) throws UsageException {
+        return connected((client, authority) -> action.apply(authority));
+    }
+
+    private int connected(BiFunction<Client, GroupAuthority, ?> action) throws UsageException {
         GroupConfig config = group.load();
         Identity identity = GroupFileOptions.checked(() -> config.identity(signer));
-        config.passwordWarning(signer).ifPresent(this::warn);
+        config.keys().passwordWarning(signer).ifPresent(this::warn);
         try (Client client = Clients.connect(config, identity)) {
             client.awaitConnected();
-            GroupAuthority authority = new GroupAuthority(client, Duration.ofSeconds(timeoutSeconds));
+            GroupAuthority authority = new GroupAuthority(client, Duration.ofSeconds(timeoutSeconds)).runBy(operator);
             spec.commandLine()
                     .getOut()
-                    .print(action.apply(expected.map(authority::expecting).orElse(authority)) + "\n");
+                    .print(action.apply(
+                                    client, expected.map(authority::expecting).orElse(authority)) + "\n");
             return ExitCode.OK;
         } catch (GroupAuthority.MoreApprovalsNeededException e) {
-            warn("nothing has changed yet: " + e.getMessage()
-                    + ". Another key holder must run the same command within a day");
+            warn("nothing has changed yet: " + e.getMessage() + ". The others use kingcobra reconfigure approve");
             return ExitCode.APPROVALS_NEEDED;
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));

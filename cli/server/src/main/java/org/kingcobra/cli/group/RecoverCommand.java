@@ -1,5 +1,7 @@
 package org.kingcobra.cli.group;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,13 +18,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.Consent;
+import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
@@ -38,7 +47,8 @@ import picocli.CommandLine.Spec;
         name = "recover",
         description = {
             "Creates a new group from a backup, or from the folder of one replica of a lost group.",
-            "It keeps the old group's addresses and limits, unless options override them."
+            "It keeps the old group's replicas and limits, unless options override them.",
+            "Each party runs it twice: with --cards it writes its consent, and with --consents too its replica's folder."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -70,8 +80,9 @@ public final class RecoverCommand implements Callable<Integer> {
             names = "--as",
             split = ",",
             paramLabel = "NAME",
-            description = "the keys of the old authority, as many as its threshold (default: authority)")
-    private List<String> signers = List.of(GroupConfig.AUTHORITY);
+            description =
+                    "the keys of the old authority, as many as its threshold (default: authority; with --cards, the one in --dir)")
+    private List<String> signers = List.of();
 
     @Mixin
     private NewGroupOptions target;
@@ -79,36 +90,105 @@ public final class RecoverCommand implements Callable<Integer> {
     @Mixin
     private ServiceOptions services;
 
+    @Mixin
+    private CardOptions cards;
+
+    @Option(
+            names = "--consents",
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "with --cards: the parties' consents")
+    private List<Path> consentFiles = List.of();
+
+    @Option(
+            names = "--change",
+            split = ",",
+            paramLabel = "PARTY",
+            description = "with --cards: a party that joins, leaves or has a new key")
+    private List<String> changes = List.of();
+
     @Override
     public Integer call() throws UsageException {
         Optional<GroupConfig> old = GroupFileOptions.checked(() -> configFile
                 .map(GroupConfig::load)
                 .map(config -> keyFolder.map(config::withKeyFolder).orElse(config)));
-        List<Identity> authority = GroupFileOptions.checked(
-                () -> old.map(config -> signers.stream().map(config::identity).toList())
-                        .orElse(List.of()));
-        Backups.NewGroup successor = GroupFileOptions.checked(() -> new Backups.NewGroup(
-                target.folder,
-                old.filter(config -> !target.namesReplicas())
-                        .map(config -> List.copyOf(config.addresses().values()))
-                        .orElseGet(target::addresses),
-                target.rules()));
         try {
-            Backups.Recovery recovery = Backups.recover(
-                    from,
-                    new Backups.OldGroup(old, authority),
-                    successor,
-                    mounts(old).toArray(Mount[]::new));
-            GroupConfig config = GroupConfig.load(target.folder.resolve(GroupConfig.FILE_NAME));
-            print(
-                    recovery,
-                    old,
-                    config,
-                    old.isPresent() ? copyKeys(old.get(), config) : List.of(GroupConfig.AUTHORITY));
+            Optional<Consortium> parties = cards.read(target);
+            checkArgument(
+                    parties.isPresent() || (consentFiles.isEmpty() && changes.isEmpty()),
+                    "--consents and --change need --cards");
+            checkArgument(
+                    parties.isEmpty() || old.isPresent(), "name your own copy of the old group.yaml with --config");
+            List<String> lines =
+                    parties.isPresent() ? recoverAsParty(old.orElseThrow(), parties.get()) : recoverAlone(old);
+            lines.forEach(line -> spec.commandLine().getOut().print(SafeText.line(line) + "\n"));
             return ExitCode.OK;
-        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
+        } catch (IOException | UncheckedIOException | IllegalArgumentException | GroupStartException e) {
             throw new UsageException(SafeText.line("nothing was recovered: " + describe(e)));
         }
+    }
+
+    private List<String> recoverAsParty(GroupConfig old, Consortium parties) throws IOException, UsageException {
+        checkArgument(signers.size() <= 1, "a party signs with its own key alone: give --as one name");
+        List<Consent> consents = new ArrayList<>();
+        for (Path file : consentFiles) {
+            consents.add(Consent.read(file));
+        }
+        KeyFolder own = new KeyFolder(target.folder);
+        Identity replica = own.identity(KeyFolder.REPLICA);
+        Backups.Rebuilt rebuilt = Backups.rebuild(
+                from,
+                old,
+                parties,
+                target.rules().orElse(old.rules()),
+                mounts(Optional.of(old)).toArray(Mount[]::new));
+        checkChanges(rebuilt.oldAuthority(), parties);
+        List<String> lines = describeLoss(rebuilt.recovery(), Optional.of(old));
+        lines.addAll(CardOptions.describe(rebuilt.recovery().genesis(), parties));
+        if (consents.isEmpty()) {
+            Consent consent = rebuilt.consent(
+                    signers.isEmpty() ? own.identity(GroupConfig.AUTHORITY) : old.identity(signers.get(0)), replica);
+            Path file = target.folder.resolve(consent.party() + ".consent");
+            checkArgument(
+                    !Files.exists(file) || Consent.read(file).equals(consent),
+                    "%s accepts another successor, and two groups must never run: delete it only if that one cannot get enough consents",
+                    file);
+            Files.writeString(file, consent.text());
+            lines.add("If you accept this, send " + file
+                    + " to the other parties. Then repeat the command with --consents.");
+        } else {
+            var unused = rebuilt.complete(consents, replica.id(), target.folder);
+            lines.add("Wrote " + target.folder.resolve(GroupConfig.FILE_NAME)
+                    + ". Start your replica with it, and give it to your clients.");
+        }
+        return lines;
+    }
+
+    /** Anybody can make a card in any name. So each must have its party's old key, unless the operator expects a change. */
+    private void checkChanges(Authority old, Consortium parties) {
+        Set<String> changed = new TreeSet<>(old.parties().values());
+        for (PartyCard card : parties.cards()) {
+            if (card.party().equals(old.parties().get(card.key()))) {
+                changed.remove(card.party());
+            } else {
+                changed.add(card.party());
+            }
+        }
+        changes.forEach(changed::remove);
+        checkArgument(
+                changed.isEmpty(),
+                "no card shows the old key of %s. A party copies its authority.p12 into the new folder before it makes its card."
+                        + " If a party really joins, leaves or has a new key, confirm that with it and add --change %s",
+                changed,
+                String.join(",", changed));
+        checkArgument(
+                cards.threshold.isPresent() || parties.threshold() == old.threshold(),
+                "the old group had the threshold %s: name the new one with --threshold",
+                old.threshold());
+    }
+
+    private List<String> ownerKeys() {
+        return signers.isEmpty() ? List.of(GroupConfig.AUTHORITY) : signers;
     }
 
     /** The message of a file system's exception is often only a path. */
@@ -136,7 +216,7 @@ public final class RecoverCommand implements Callable<Integer> {
     /** Clients keep their keys, and tools look for these beside the group.yaml. Returns the names that were found. */
     private List<String> copyKeys(GroupConfig old, GroupConfig successor) throws IOException {
         List<String> copied = new ArrayList<>();
-        for (String name : new TreeSet<>(Sets.union(old.clients().keySet(), Set.copyOf(signers)))) {
+        for (String name : new TreeSet<>(Sets.union(old.clients().keySet(), Set.copyOf(ownerKeys())))) {
             if (name.matches("\\w[\\w.-]*")
                     && Files.exists(old.keyFile(name))
                     && !Files.exists(successor.keyFile(name))) {
@@ -152,8 +232,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 .anyMatch(replicaId -> replicaId.report().isPresent());
     }
 
-    private void print(
-            Backups.Recovery recovery, Optional<GroupConfig> old, GroupConfig config, List<String> clientKeys) {
+    private static List<String> describeLoss(Backups.Recovery recovery, Optional<GroupConfig> old) {
         List<String> lines = new ArrayList<>();
         Instant time = recovery.agreedTime().truncatedTo(ChronoUnit.SECONDS);
         lines.add("recovered batch " + recovery.sequence() + " of group "
@@ -167,6 +246,22 @@ public final class RecoverCommand implements Callable<Integer> {
                 .ifPresent(
                         running -> lines.add(
                                 "Replicas of the old group still answer. Stop them now, and recover from a newer state if they have served clients."));
+        return lines;
+    }
+
+    private List<String> recoverAlone(Optional<GroupConfig> old) throws IOException, UsageException {
+        List<Identity> authority = old.map(
+                        config -> ownerKeys().stream().map(config::identity).toList())
+                .orElse(List.of());
+        List<Address> addresses = old.isPresent() && !target.namesReplicas() ? List.of() : target.addresses();
+        Backups.Recovery recovery = Backups.recover(
+                from,
+                new Backups.OldGroup(old, authority),
+                new Backups.NewGroup(target.folder, addresses, target.rules()),
+                mounts(old).toArray(Mount[]::new));
+        GroupConfig config = GroupConfig.load(target.folder.resolve(GroupConfig.FILE_NAME));
+        List<String> clientKeys = old.isPresent() ? copyKeys(old.get(), config) : List.of(GroupConfig.AUTHORITY);
+        List<String> lines = describeLoss(recovery, old);
         lines.add(config.genesis() + " replicas, which tolerates "
                 + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME));
         config.addresses()
@@ -175,6 +270,6 @@ public final class RecoverCommand implements Callable<Integer> {
                                 + ", and the folder " + target.folder.resolve("replica-" + id) + " as its --data"));
         lines.add("Clients keep their keys, and need the new group.yaml. Keys beside it: "
                 + String.join(", ", clientKeys));
-        lines.forEach(line -> spec.commandLine().getOut().print(SafeText.line(line) + "\n"));
+        return lines;
     }
 }

@@ -14,6 +14,7 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
@@ -43,7 +44,12 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Mixin
     private GroupFileOptions group;
 
-    @Option(names = "--id", required = true, paramLabel = "N", description = "the replica's id")
+    @Option(
+            names = "--id",
+            paramLabel = "N",
+            description = "the replica's id (default: the one that group.yaml gives its key)")
+    private Optional<Integer> namedId = Optional.empty();
+
     private int id;
 
     @Option(
@@ -52,7 +58,10 @@ public final class ReplicaCommand implements Callable<Integer> {
             description = "the folder of its log and state (default: replica-N beside the keys)")
     private Optional<Path> data = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "NAME", description = "its voting key, NAME.p12 (default: replica-N)")
+    @Option(
+            names = "--key",
+            paramLabel = "NAME",
+            description = "its voting key, NAME.p12 (default: replica-N, or replica)")
     private Optional<String> key = Optional.empty();
 
     @Option(
@@ -109,6 +118,7 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException, InterruptedException {
         GroupConfig config = group.load();
+        id = GroupFileOptions.checked(() -> namedId.orElseGet(() -> idOfKey(config)));
         ReplicaOptions options = GroupFileOptions.checked(() -> options(config));
         List<Mount> mounts = services.mounts(config.services(), config.genesis());
         Optional<Address> watched = GroupFileOptions.checked(() -> monitor.map(Address::parse));
@@ -124,6 +134,20 @@ public final class ReplicaCommand implements Callable<Integer> {
         }
     }
 
+    private int idOfKey(GroupConfig config) {
+        String name = key.orElse(KeyFolder.REPLICA);
+        checkArgument(
+                config.keys().has(name),
+                "there is no %s: name the replica with --id, or its key with --key",
+                config.keyFile(name));
+        int found = config.chain().newest().replicaIdOf(config.identity(name).id());
+        checkArgument(
+                found >= 0,
+                "no replica in group.yaml has the key %s: run kingcobra reconfigure refresh, or name another with --key",
+                config.keyFile(name));
+        return found;
+    }
+
     private ReplicaOptions options(GroupConfig config) {
         checkArgument(
                 listen.isPresent() || config.addresses().containsKey(id),
@@ -136,7 +160,7 @@ public final class ReplicaCommand implements Callable<Integer> {
                 .withConfirmedEpochMicros(TimeUnit.DAYS.toMicros(confirmedDate.toEpochDay()))
                 .withFormatVersion(FormatVersion.of(formatVersion));
         ReplicaOptions.Builder options = ReplicaOptions.builder()
-                .identity(config.identity(key.orElse("replica-" + id)))
+                .identity(config.identity(key.orElse(config.keys().nameOfReplica(id))))
                 .settings(settings);
         listen.map(Address::parse).ifPresent(options::listen);
         data.ifPresent(options::data);

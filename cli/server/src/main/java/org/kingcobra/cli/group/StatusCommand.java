@@ -135,7 +135,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private static void printTable(PrintWriter out, GroupStatus status, List<Integer> convicted) {
         int width = status.replicas().stream()
-                .mapToInt(replicaId -> replicaId.address().length())
+                .mapToInt(replicaId -> place(replicaId).length())
                 .reduce("address".length(), Math::max);
         out.print(row(
                 "id",
@@ -154,11 +154,15 @@ public final class StatusCommand implements Callable<Integer> {
                     + (convicted.contains(replicaId.id()) ? ", convicted" : "");
             out.print(row(
                     Integer.toString(replicaId.id()),
-                    Strings.padEnd(replicaId.address(), width, ' '),
+                    Strings.padEnd(place(replicaId), width, ' '),
                     replicaId.key().abbreviated(),
                     state,
                     replicaId.report().map(StatusCommand::details).orElse(replicaId.problem())));
         }
+    }
+
+    private static String place(GroupStatus.MemberStatus replica) {
+        return replica.address() + (replica.party().isEmpty() ? "" : " (" + replica.party() + ")");
     }
 
     private static String row(String id, String address, String key, String state, String rest) {

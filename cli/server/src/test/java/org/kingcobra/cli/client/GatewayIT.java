@@ -165,7 +165,7 @@ class GatewayIT {
             group.run("authority", "enrol bob");
             group.run("bob", "define 1 translation");
             group.run("bob", "offer 1 french 5 60");
-            List<String> replies = way.run(group.as("mint"));
+            List<String> replies = way.run(group.as("authority"));
             Map<String, Digest> roots = new TreeMap<>(group.status().stateRoots());
             assertNotNull(roots.remove("host")); // It remembers those batches.
             return new End(replies, roots);
@@ -202,7 +202,8 @@ class GatewayIT {
     private void publishAndListen(Path classes, String count) throws Exception {
         runExample(classes, "Publisher", brokerUrl(), count, "mint 1 bob");
         try (TextGroup group = new TextGroup()) {
-            BrokerBridge bridge = new BrokerBridge(group.as("mint"), broker(), "kingcobraq", 32, System.err::println);
+            BrokerBridge bridge =
+                    new BrokerBridge(group.as("authority"), broker(), "kingcobraq", 32, System.err::println);
             try (bridge) {
                 runExample(classes, "Listener", brokerUrl(), count);
             }
@@ -233,7 +234,7 @@ class GatewayIT {
     @Test
     void lostConnectionsAndLostAnswersCauseOneEffectAndOneReply() throws Exception {
         try (TextGroup group = new TextGroup()) {
-            Client real = group.client("mint");
+            Client real = group.client("authority");
             AtomicInteger executions = new AtomicInteger();
             Client unlucky = Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
                 Object result = method.invoke(real, arguments);
@@ -303,7 +304,7 @@ class GatewayIT {
     void foreignCutAndLongLinesExecuteNothing() throws Exception {
         try (TextGroup group = new TextGroup();
                 LineServer server =
-                        server(group.over(group.client("mint"), EnumSet.of(Verb.EXECUTE)), 16, WAIT_MILLIS)) {
+                        server(group.over(group.client("authority"), EnumSet.of(Verb.EXECUTE)), 16, WAIT_MILLIS)) {
             String call = "REQUEST:1 execute x";
             for (String bad : List.of(
                     "POST / HTTP/1.1\r\n\r\n" + call + "\n",
@@ -328,7 +329,7 @@ class GatewayIT {
 
     /** A client that calls the hook before each execution, with that execution's number. */
     private static TextClient hooked(TextGroup group, IntConsumer hook) {
-        Client real = group.client("mint");
+        Client real = group.client("authority");
         AtomicInteger executions = new AtomicInteger();
         Client client = Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
             if (method.getName().equals("execute")) {

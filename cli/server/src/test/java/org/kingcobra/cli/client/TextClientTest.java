@@ -113,7 +113,7 @@ class TextClientTest {
     @Test
     void twoProcessesOfOneKeyPayAtTheSameTime() throws UsageException {
         try (TextGroup group = new TextGroup()) {
-            group.run("mint", "mint 12 alice");
+            group.run("authority", "mint 12 alice");
             List<CompletableFuture<List<String>>> processes = Stream.generate(() -> group.asAnotherProcess("alice"))
                     .limit(2)
                     .map(process -> CompletableFuture.supplyAsync(
@@ -183,7 +183,7 @@ class TextClientTest {
     @Test
     void concurrentPaymentsTakeDifferentCoins() throws UsageException {
         try (TextGroup group = new TextGroup()) {
-            group.run("mint", "mint 8 alice");
+            group.run("authority", "mint 8 alice");
             TextClient alice = group.as("alice");
             IntStream.range(0, 8)
                     .mapToObj(i -> CompletableFuture.supplyAsync(

@@ -43,7 +43,7 @@ class StatusAdviceTest {
 
     private void add(Optional<Health> health, Optional<GroupStatus.SelfReport> report) {
         replicas.add(new GroupStatus.MemberStatus(
-                replicas.size(), Identities.generate().id(), "host:1", true, false, health, report, ""));
+                replicas.size(), Identities.generate().id(), "", "host:1", true, false, health, report, ""));
     }
 
     private void assertFinds(String... parts) {

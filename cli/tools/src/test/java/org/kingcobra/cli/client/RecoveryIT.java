@@ -95,7 +95,7 @@ class RecoveryIT {
         ClientId alice = old.identity("alice").id();
         AtomicLong acknowledged = new AtomicLong();
         long beforeBackup;
-        try (Client mint = Clients.connect(old, old.identity("mint"), LONG_TIMEOUT)) {
+        try (Client mint = Clients.connect(old, old.identity("authority"), LONG_TIMEOUT)) {
             MacClient ledger = new MacClient(mint);
             ledger.mint(1, 1, old.identity("bob").id()).join().orThrow();
             run(0, "client", "--config", file("old/group.yaml"), "--as", "bob", "send", "1", "gateway");

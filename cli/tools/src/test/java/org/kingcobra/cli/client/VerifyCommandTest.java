@@ -92,7 +92,8 @@ class VerifyCommandTest {
         GroupConfig.Rules rules = GroupConfig.Rules.forHeap(1L << 30);
         Genesis genesis = new Genesis(
                 rules.commitIn(Digest.ZERO.bytes()),
-                REPLICAS.stream().map(Identity::id).toList());
+                REPLICAS.stream().map(Identity::id).toList(),
+                Optional.of(NAMES.get("authority")));
         config = new GroupConfig(
                 genesis,
                 ConfigurationChain.of(genesis),
@@ -105,7 +106,9 @@ class VerifyCommandTest {
         List<Mount> mounts = new ArrayList<>(StandardServices.mounts(config.services()));
         mounts.add(Services.mount(Inventory::new));
         group = Replicas.embedded(
-                4, GroupOptions.DEFAULT.withGenesis(genesis.nonce(), REPLICAS), mounts.toArray(Mount[]::new));
+                4,
+                GroupOptions.DEFAULT.withGenesis(genesis.nonce(), REPLICAS).withAuthority(NAMES.get("authority")),
+                mounts.toArray(Mount[]::new));
     }
 
     @AfterAll
@@ -184,20 +187,20 @@ class VerifyCommandTest {
 
     @Test
     void paymentsTrailsAndDoubleSpendsAreExplained() throws IOException {
-        var unused = receipt("mint", "mint 1 alice");
+        var unused = receipt("authority", "mint 1 alice");
         MacCoin coin = new MacClient(client("alice")).coins().join().orThrow().get(0);
         PaymentSlip slip = PaymentSlip.sign(
                 config.genesis().groupId(),
                 Identities.wellKnown("alice"),
                 0,
-                List.of(new Spend(coin.id(), coin.hop(), client("mint").id())),
+                List.of(new Spend(coin.id(), coin.hop(), client("authority").id())),
                 Long.MAX_VALUE);
         assertSays(ExitCode.OK, "Coin 1 went to bob.", verify(receipt("alice", "send 1 bob")));
         assertSays(ExitCode.OK, "Coin 1, move 1: TRANSFERRED to bob in batch", verify(receipt("bob", "trail 1")));
         assertSays(
                 ExitCode.OK,
                 "Double spend: alice signed a payment slip for coin 1 to mint",
-                verify(client("mint").receipt(new Redeem(slip)).file()));
+                verify(client("authority").receipt(new Redeem(slip)).file()));
     }
 
     @Test

@@ -46,7 +46,7 @@ final class AuthorityDraws {
         switch (verb) {
             case RECONFIGURE -> command.setReconfigure(change(group));
             case AUTHORITY -> command.setAuthority(successor(chain));
-            case CLIENT_POLICY -> command.setClientPolicy(policy(chain));
+            case CLIENT_POLICY -> command.setClientPolicy(policy());
             case PERMIT -> command.setPermit(cut(pieces.key(chain)));
             case REVOKE -> command.setRevoke(cut(pieces.key(chain)));
             case RETRACT -> command.setRetract(true);
@@ -77,6 +77,7 @@ final class AuthorityDraws {
         ClientId used = onceIn(2) ? pieces.key(chain) : anyHolder(chain);
         return ReconfigureProto.newBuilder()
                 .setKind(kind)
+                .setParty(!now.parties().isEmpty() && onceIn(2) ? "party-" + random.below(3) : "")
                 .setSeat(onceIn(40) ? GroupSize.MAX_REPLICAS : replicaId)
                 .setKey(cut(onceIn(4) ? used : newKey.get()))
                 .setAddress(random.pick(List.of("", "", "a:1", "a:1", "b:2", "b:2", "c:3", "c 3")))
@@ -110,15 +111,18 @@ final class AuthorityDraws {
             next.addKeys(cut(onceIn(4) ? anyHolder(chain) : onceIn(6) ? pieces.key(chain) : newKey.get()));
         }
         int count = next.getKeysCount();
+        if (onceIn(2)) {
+            int first = random.below(2);
+            IntStream.range(0, count).forEach(i -> next.addParties("party-" + (onceIn(20) ? 0 : first + i)));
+        }
         return next.setThreshold(onceIn(10) ? random.below(2) * (count + 1) : 1 + random.below(Math.min(count, 3)))
                 .build();
     }
 
-    private ClientPolicyProto policy(ConfigurationChain chain) {
+    private ClientPolicyProto policy() {
         int tag = onceIn(2) ? 0 : 1 + random.below(3);
         return ClientPolicyProto.newBuilder()
                 .setRestricted(onceIn(2))
-                .setRegistrar(onceIn(3) ? ByteString.EMPTY : cut(pieces.key(chain)))
                 .setDepositService(tag)
                 .setDepositMin((tag == 0) == onceIn(12) ? 1 + random.below(2) : 0)
                 .build();

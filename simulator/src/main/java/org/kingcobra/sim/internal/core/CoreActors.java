@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,7 +42,7 @@ import org.kingcobra.sim.random.RandomStream;
  */
 final class CoreActors {
     /** A quarter of the lifetime of an approval, so that time lands exactly on its end. */
-    private static final long LONG_STEP_MICROS = TimeUnit.HOURS.toMicros(6);
+    private static final long LONG_STEP_MICROS = TimeUnit.HOURS.toMicros(42);
 
     private static final int APPROVALS_IN_A_BURST = 66;
     private static final int STARTS_IN_A_BURST = 16;
@@ -63,7 +62,7 @@ final class CoreActors {
     private final List<AuthorityCommandProto.CommandCase> verbs = new ArrayList<>();
     private final List<AuthorityCommandProto> recentOrders = new ArrayList<>();
     private final Map<ClientInstance, Long> nextNumbers = new TreeMap<>();
-    private Optional<ClientId> registrar = Optional.empty();
+
     private long clockMicros = LONG_STEP_MICROS;
 
     /** @param network takes each signed envelope */
@@ -147,14 +146,13 @@ final class CoreActors {
         return some;
     }
 
-    /** A present or former member, holder of the authority or registrar, or a client. */
+    /** A present or former member or holder of the authority, or a client. */
     private Identity anybody() {
         return switch (random.below(6)) {
-            case 0 -> random.pick(group.clients);
+            case 0, 2 -> random.pick(group.clients);
             case 1 ->
                 group.identity(random.pick(
                         recentConfiguration().authority().orElseThrow().keys()));
-            case 2 -> registrar.map(group::identity).orElseGet(() -> random.pick(group.clients));
             default -> member(recentConfiguration());
         };
     }
@@ -273,10 +271,6 @@ final class CoreActors {
         }
         AuthorityCommandProto order = nextOrder();
         HostCommand command = HostCommand.newBuilder().setAuthority(order).build();
-        if (registrar.isPresent() && onceIn(order.hasPermit() || order.hasRevoke() ? 3 : 12)) {
-            send(group.identity(registrar.get()), command);
-            return;
-        }
         for (int i = onceIn(2) ? authority.threshold() : 1 + random.below(holders.size()); i > 0; i--) {
             send(
                     group.identity(
@@ -290,13 +284,12 @@ final class CoreActors {
             AuthorityCommandProto again = random.pick(recentOrders);
             return onceIn(4)
                     ? again
-                    : again.toBuilder().setConfiguration(newest().number()).build();
+                    : again.toBuilder()
+                            .setProposal(onceIn(4) ? random.below(8) : 0)
+                            .setConfiguration(newest().number())
+                            .build();
         }
         AuthorityCommandProto order = draws.verb(random.pick(verbs), executor);
-        if (order.getClientPolicy().getRegistrar().size() == ClientId.BYTES
-                && order.getClientPolicy().getDepositService() < 3) {
-            registrar = Optional.of(new ClientId(order.getClientPolicy().getRegistrar()));
-        }
         recentOrders.add(order);
         if (recentOrders.size() > 4) {
             recentOrders.remove(0);

@@ -15,7 +15,9 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -82,8 +84,11 @@ final class CoreCopies {
 
     /** A recovered group keeps the time, the versions and the client policy, and executes no old number again. */
     void checkRecovery(BatchExecutor executor, List<Envelope> ordered) throws MalformedStateException {
-        Genesis genesis =
-                new Genesis(executor.chainHead().bytes(), List.of(group.newKey()), Optional.of(group.newKey()));
+        Authority kept = executor.configurations().newest().authority().orElseThrow();
+        List<String> operator = kept.parties().values().stream().limit(1).toList();
+        Genesis genesis = new Genesis(
+                        executor.chainHead().bytes(), List.of(group.newKey()), kept.keys(), kept.threshold())
+                .withCharter(new Charter(kept.parties(), operator, new TreeMap<>(), Optional.empty()));
         BatchExecutor next =
                 group.restored(genesis, executor.handOver(genesis, group.rules, executor.sequence() + 1, 0));
         Configuration last = executor.configurations().newest();

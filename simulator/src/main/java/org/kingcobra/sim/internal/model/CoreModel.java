@@ -100,7 +100,7 @@ public final class CoreModel {
      */
     public CoreModel(Supplier<Membership> keys, ExecutionLimits rules, ToLongBiFunction<Integer, ClientId> deposits) {
         this.members = new ModelMembers(keys.get(), rules);
-        this.authority = new ModelAuthority(members);
+        this.authority = new ModelAuthority(members, rules.keysPerPartyMax());
         this.evidence = new ModelEvidence(keys, members);
         this.convictions = new ModelConvictions(members);
         this.versions = new ModelVersions(members);
@@ -207,7 +207,7 @@ public final class CoreModel {
 
     private @Nullable Prediction predictResult(Step step, HostCommand command) {
         return switch (command.getCommandCase()) {
-            case AUTHORITY -> govern(step, command.getAuthority());
+            case AUTHORITY -> command.getAuthority().hasRequest() ? null : govern(step, command.getAuthority());
             case ACCUSE ->
                 Prediction.done(Codec.LONG.encode(convictions.convict(step, evidence.judge(command.getAccuse()))));
             case TAKE_OVER -> {

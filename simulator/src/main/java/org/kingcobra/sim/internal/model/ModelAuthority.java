@@ -4,8 +4,11 @@ import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -18,16 +21,22 @@ import org.kingcobra.bft.model.ClientId;
 /** The model of the authority's approvals, and of the clients that it permits (docs/explanation/reconfiguration.md). */
 final class ModelAuthority {
     private static final int OPEN_PER_KEY_MAX = 64;
-    private static final long LIFETIME_MICROS = TimeUnit.DAYS.toMicros(1);
+    private static final long LIFETIME_MICROS = TimeUnit.DAYS.toMicros(7);
 
-    private record Approval(ClientId key, AuthorityCommandProto command, long atMicros) {}
+    private record Approval(long proposal, ClientId key, AuthorityCommandProto command, long atMicros) {}
 
     private final ModelMembers members;
     private final List<Approval> open = new ArrayList<>();
     private final Set<ClientId> listed = new TreeSet<>();
     private ClientPolicyProto policy = ClientPolicyProto.getDefaultInstance();
 
-    ModelAuthority(ModelMembers members) {
+    private final Map<ClientId, String> owners = new TreeMap<>();
+    private final Set<ClientId> revoked = new TreeSet<>();
+    private final int keysPerPartyMax;
+    private long lastProposal;
+
+    ModelAuthority(ModelMembers members, int keysPerPartyMax) {
+        this.keysPerPartyMax = keysPerPartyMax;
         this.members = members;
     }
 
@@ -38,15 +47,45 @@ final class ModelAuthority {
                 .isPresent();
     }
 
-    private boolean isRegistrar(ClientId key) {
-        return policy.getRegistrar().equals(key.key());
+    private boolean isPermittedByParty(ClientId key) {
+        return owners.containsKey(key) && !revoked.contains(key);
+    }
+
+    /** Returns whether the command is a party's edit of its own clients, which needs no approval. */
+    private boolean editsOwn(ClientId sender, AuthorityCommandProto command) {
+        String party = members.newest().parties().get(sender);
+        if (party == null || clientOf(command).size() != ClientId.BYTES) {
+            return false;
+        }
+        ClientId client = new ClientId(clientOf(command));
+        if (command.hasPermit() && !party.equals(owners.get(client))) {
+            require(
+                    !owners.containsKey(client)
+                            && !listed.contains(client)
+                            && !members.wasReplica(client)
+                            && !members.wasOfTheAuthority(client),
+                    CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
+            require(
+                    Collections.frequency(owners.values(), party) < keysPerPartyMax,
+                    CoreRefusal.PERMIT_BEYOND_THE_QUOTA);
+            owners.put(client, party);
+        }
+        if (!party.equals(owners.get(client))) {
+            return false;
+        }
+        if (command.hasPermit()) {
+            revoked.remove(client);
+        } else {
+            revoked.add(client);
+        }
+        return true;
     }
 
     /** @param deposits a key's deposit in the service with a tag */
     boolean serves(ClientId key, ToLongBiFunction<Integer, ClientId> deposits) {
         return !policy.getRestricted()
                 || listed.contains(key)
-                || isRegistrar(key)
+                || (isPermittedByParty(key) && members.newest().parties().containsValue(owners.get(key)))
                 || holdsAuthority(key)
                 || members.isMember(key)
                 || (policy.getDepositService() != 0
@@ -58,22 +97,27 @@ final class ModelAuthority {
      *
      * @param check refuses the command, or returns its effect
      */
-    boolean approve(CoreModel.Step step, AuthorityCommandProto command, Supplier<Runnable> check) {
+    boolean approve(CoreModel.Step step, AuthorityCommandProto sent, Supplier<Runnable> check) {
         ClientId key = step.sender();
-        if (isRegistrar(key) && (command.hasPermit() || command.hasRevoke())) {
-            check.get().run();
-            open.removeIf(each -> clientOf(each.command).equals(clientOf(command)));
-            return true;
-        }
+        AuthorityCommandProto command = sent.toBuilder().clearProposal().build();
         long number = members.newest().number();
         require(holdsAuthority(key), CoreRefusal.APPROVAL_OF_A_STRANGER);
         require(command.getConfiguration() == number, CoreRefusal.APPROVAL_FOR_ANOTHER_CONFIGURATION);
+        if (editsOwn(key, command)) {
+            return true;
+        }
         open.removeIf(each ->
                 each.command.getConfiguration() != number || step.nowMicros() - each.atMicros >= LIFETIME_MICROS);
         if (command.hasRetract()) {
             open.removeIf(each -> each.key.equals(key));
             return true;
         }
+        long proposal = open.stream()
+                .filter(each -> each.command.equals(command))
+                .mapToLong(Approval::proposal)
+                .findFirst()
+                .orElse(0);
+        require(sent.getProposal() == 0 || sent.getProposal() == proposal, CoreRefusal.APPROVAL_OF_ANOTHER_PROPOSAL);
         Runnable effect = check.get();
         long others = open.stream()
                 .filter(each -> !each.key.equals(key) && each.command.equals(command))
@@ -88,7 +132,7 @@ final class ModelAuthority {
                 .count();
         require(own < OPEN_PER_KEY_MAX, CoreRefusal.TOO_MANY_OPEN_APPROVALS);
         open.removeIf(each -> each.key.equals(key) && each.command.equals(command));
-        open.add(new Approval(key, command, step.nowMicros()));
+        open.add(new Approval(proposal == 0 ? ++lastProposal : proposal, key, command, step.nowMicros()));
         return false;
     }
 
@@ -100,10 +144,7 @@ final class ModelAuthority {
     Runnable serve(ClientPolicyProto wanted, Predicate<Integer> isInForce) {
         int tag = wanted.getDepositService();
         require(tag == 0 || isInForce.test(tag), CoreRefusal.POLICY_WITH_AN_UNKNOWN_SERVICE);
-        require(
-                (wanted.getRegistrar().isEmpty() || wanted.getRegistrar().size() == ClientId.BYTES)
-                        && (tag == 0 ? wanted.getDepositMin() == 0 : wanted.getDepositMin() > 0),
-                CoreRefusal.POLICY_MALFORMED);
+        require(tag == 0 ? wanted.getDepositMin() == 0 : wanted.getDepositMin() > 0, CoreRefusal.POLICY_MALFORMED);
         return () -> policy = wanted;
     }
 
@@ -114,6 +155,9 @@ final class ModelAuthority {
 
     Runnable revoke(ByteString key) {
         require(key.size() == ClientId.BYTES, CoreRefusal.PERMIT_WITHOUT_A_KEY);
+        if (isPermittedByParty(new ClientId(key))) {
+            return () -> revoked.add(new ClientId(key));
+        }
         require(listed.contains(new ClientId(key)), CoreRefusal.REVOKED_CLIENT_IS_NOT_LISTED);
         return () -> listed.remove(new ClientId(key));
     }

@@ -205,6 +205,7 @@ final class ModelConvictions {
             replicas.add(new FaultRecord.Entry(
                     replicaId,
                     member.key(),
+                    member.party(),
                     member.votes() ? FaultRecord.Role.VOTER : waiting,
                     convicted.contains(member.key()),
                     members.skipped().contains(replicaId)));
@@ -218,6 +219,7 @@ final class ModelConvictions {
                 entry.number,
                 offence.replicaId(),
                 offence.key(),
+                members.partyOf(offence.key()),
                 offence.kind(),
                 offence.sequence(),
                 entry.accusation.sender(),

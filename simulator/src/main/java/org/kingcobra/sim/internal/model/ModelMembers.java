@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -169,7 +170,7 @@ final class ModelMembers {
         change(step.sequence());
         joinsAt.putIfAbsent(key, changeBegins);
         if (!member.votes() && !member.isStandby()) {
-            Configuration next = next(members -> members.put(replicaId, new Member(key, member.address(), true)));
+            Configuration next = next(members -> members.put(replicaId, member.asVoter()));
             proposal = Optional.of(new Proposal(next, /* needsConsent= */ false, Optional.empty()));
         }
     }
@@ -199,12 +200,14 @@ final class ModelMembers {
     private Optional<Member> changed(ReconfigureProto change) {
         int replicaId = change.getSeat();
         String address = change.getAddress();
+        String party = change.getParty();
+        require(party.isEmpty() || newest().parties().containsValue(party), CoreRefusal.CHANGE_MALFORMED);
         boolean isAddress = address.length() <= ADDRESS_CHARACTERS_MAX && address.matches("[!-~]*");
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
         if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
             require(newest().holder(replicaId).isEmpty(), CoreRefusal.REPLICA_ID_TAKEN);
             require(isAddress && replicaId >= 0 && replicaId < GroupSize.MAX_REPLICAS, CoreRefusal.CHANGE_MALFORMED);
-            return Optional.of(new Member(unusedKey(change.getKey()), address, /* votes= */ false, isStandby));
+            return Optional.of(new Member(unusedKey(change.getKey()), address, /* votes= */ false, isStandby, party));
         }
         require(newest().holder(replicaId).isPresent(), CoreRefusal.REPLICA_ID_UNKNOWN);
         Member old = newest().holder(replicaId).orElseThrow();
@@ -218,21 +221,33 @@ final class ModelMembers {
                 replaces ? unusedKey(change.getKey()) : old.key(),
                 address.isEmpty() ? old.address() : address,
                 old.votes(),
-                old.isStandby()));
+                old.isStandby(),
+                replaces && !party.isEmpty() ? party : old.party()));
     }
 
     private ClientId unusedKey(ByteString bytes) {
         require(bytes.size() == ClientId.BYTES, CoreRefusal.CHANGE_MALFORMED);
         ClientId key = new ClientId(bytes);
         require(!wasReplica(key), CoreRefusal.KEY_WAS_A_REPLICAS);
-        require(
-                chain.stream()
-                        .noneMatch(each -> each.authority().orElseThrow().keys().contains(key)),
-                CoreRefusal.KEY_WAS_THE_AUTHORITYS);
+        require(!wasOfTheAuthority(key), CoreRefusal.KEY_WAS_THE_AUTHORITYS);
         return key;
     }
 
-    private boolean wasReplica(ClientId key) {
+    boolean wasOfTheAuthority(ClientId key) {
+        return chain.stream()
+                .anyMatch(each -> each.authority().orElseThrow().keys().contains(key));
+    }
+
+    /** The party that runs or ran a replica's key. */
+    String partyOf(ClientId key) {
+        return chain.stream()
+                .flatMap(each -> each.holder(each.replicaIdOf(key)).stream())
+                .findFirst()
+                .orElseThrow()
+                .party();
+    }
+
+    boolean wasReplica(ClientId key) {
         return chain.stream().anyMatch(each -> each.replicaIdOf(key) >= 0);
     }
 
@@ -251,9 +266,17 @@ final class ModelMembers {
                         && successor.getThreshold() <= bytes.size(),
                 CoreRefusal.AUTHORITY_MALFORMED);
         List<ClientId> holders = bytes.stream().map(ClientId::new).toList();
+        SortedMap<ClientId, String> parties = new TreeMap<>();
+        List<String> names = successor.getPartiesList();
+        require(
+                names.isEmpty() || (names.size() == holders.size() && new TreeSet<>(names).size() == names.size()),
+                CoreRefusal.AUTHORITY_MALFORMED);
+        names.forEach(name -> parties.put(holders.get(parties.size()), name));
         require(holders.stream().noneMatch(this::wasReplica), CoreRefusal.AUTHORITY_WITH_A_REPLICAS_KEY);
         Configuration next = new Configuration(
-                chain.size(), newest().members(), Optional.of(new Authority(holders, successor.getThreshold())));
+                chain.size(),
+                newest().members(),
+                Optional.of(new Authority(holders, successor.getThreshold(), parties)));
         return propose(new Proposal(next, /* needsConsent= */ false, Optional.empty()), /* mayLowerF= */ false);
     }
 
@@ -261,9 +284,7 @@ final class ModelMembers {
         int replicaId = newest().replicaIdOf(standby);
         Configuration next = next(members -> {
             members.remove(voter);
-            members.put(
-                    replicaId,
-                    new Member(standby, newest().holder(replicaId).orElseThrow().address(), true));
+            members.put(replicaId, newest().holder(replicaId).orElseThrow().asVoter());
         });
         propose(new Proposal(next, /* needsConsent= */ true, newest().key(voter)), /* mayLowerF= */ false)
                 .run();

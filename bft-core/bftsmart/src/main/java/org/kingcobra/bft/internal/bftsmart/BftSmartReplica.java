@@ -154,7 +154,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         }
         executedSequence = execution.sequence();
         if (isRunning()) {
-            replies.send(batch, execution);
+            replies.send(batch, execution, (client, topic) -> inspect(state -> state.mayRead(client, topic)));
         }
     }
 

@@ -1,0 +1,125 @@
+package org.kingcobra.bft;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Optional;
+import org.kingcobra.bft.crypto.KeyFiles;
+import org.kingcobra.bft.internal.signer.AgentIdentity;
+import org.kingcobra.bft.model.Identity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A folder of named keys. {@code NAME.p12} holds a private key. Without that file, {@code NAME.pub} names a key in the SSH agent
+ * at {@code SSH_AUTH_SOCK}, so the private key never enters this process.
+ */
+public record KeyFolder(Path path) {
+    /** The name of the voting key in a party's folder, which is made before the replica has an id. */
+    public static final String REPLICA = "replica";
+
+    private static final String BUILT_IN_PASSWORD = "kingcobra";
+    private static final Logger LOG = LoggerFactory.getLogger(GroupConfig.class);
+
+    /** Whether the folder has a key of this name. */
+    public boolean has(String name) {
+        return Files.exists(keyFile(name)) || isInAgent(name);
+    }
+
+    /** The name of a replica's voting key: {@code replica-N}, or {@value #REPLICA} if the folder has only that. */
+    public String nameOfReplica(int id) {
+        return has(REPLICA) && !has("replica-" + id) ? REPLICA : "replica-" + id;
+    }
+
+    private boolean isInAgent(String name) {
+        return !Files.exists(keyFile(name)) && Files.exists(path.resolve(name + ".pub"));
+    }
+
+    private Identity fromAgent(String name) throws IOException {
+        String socket = System.getenv("SSH_AUTH_SOCK");
+        if (socket == null) {
+            throw new IOException(name + ".pub names a key in an SSH agent: start the agent, and set SSH_AUTH_SOCK");
+        }
+        return AgentIdentity.open(path.resolve(name + ".pub"), Path.of(socket));
+    }
+
+    /**
+     * The file {@code NAME.p12} in the key folder.
+     *
+     * @throws IllegalArgumentException if the name has other characters than letters, digits, {@code _}, {@code .} and
+     *     {@code -}
+     */
+    public Path keyFile(String name) {
+        checkArgument(name.matches("\\w[\\w.-]*"), "expected a name of letters, digits and hyphens, got '%s'", name);
+        return path.resolve(name + ".p12");
+    }
+
+    /**
+     * Reads a {@link #keyFile}, or finds the key in the agent.
+     *
+     * @throws GroupStartException if it is missing, the password is wrong, or the agent does not sign
+     */
+    public Identity identity(String name) {
+        try {
+            Identity identity = isInAgent(name) ? fromAgent(name) : readKey(keyFile(name));
+            passwordWarning(name).ifPresent(LOG::warn);
+            return identity;
+        } catch (KeyFiles.KeyFileException | IOException e) {
+            throw new GroupStartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Writes a new {@link #keyFile}.
+     *
+     * @throws GroupStartException if it exists or cannot be written
+     */
+    public void saveIdentity(String name, Identity identity) {
+        try {
+            KeyFiles.write(keyFile(name), identity, password());
+            try (FileChannel written = FileChannel.open(keyFile(name), StandardOpenOption.WRITE)) {
+                written.force(true);
+            }
+        } catch (KeyFiles.KeyFileException | IOException e) {
+            throw new GroupStartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** The warning for a key file that is read or written without a password of its own; empty if there is one. */
+    public Optional<String> passwordWarning(String name) {
+        return !isInAgent(name) && Arrays.equals(password(), BUILT_IN_PASSWORD.toCharArray())
+                ? Optional.of(keyFile(name) + " has no password of its own, so anybody with a copy can sign with it."
+                        + " Set one with 'keytool -storepasswd -storepass " + BUILT_IN_PASSWORD
+                        + " -keystore FILE', and pass it in "
+                        + GroupConfig.PASSWORD_VARIABLE)
+                : Optional.empty();
+    }
+
+    /** If no password is set, this also tries the empty one, which a file of another tool may have. */
+    private static Identity readKey(Path file) throws KeyFiles.KeyFileException {
+        try {
+            return KeyFiles.read(file, password());
+        } catch (KeyFiles.KeyFileException refused) {
+            if (Arrays.equals(password(), BUILT_IN_PASSWORD.toCharArray())) {
+                try {
+                    return KeyFiles.read(file, new char[0]);
+                } catch (KeyFiles.KeyFileException e) {
+                    refused.addSuppressed(e);
+                }
+            }
+            throw refused;
+        }
+    }
+
+    private static char[] password() {
+        return Optional.ofNullable(System.getenv(GroupConfig.PASSWORD_VARIABLE))
+                .filter(given -> !given.isEmpty())
+                .orElse(BUILT_IN_PASSWORD)
+                .toCharArray();
+    }
+}

@@ -1,0 +1,82 @@
+package org.kingcobra.bft;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.model.Charter;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+/**
+ * The public keys with which a party founds or recovers a group (docs/tutorial/four-parties.md). Both keys have signed the card.
+ * That shows that it is unaltered, but not who made it. So each party checks that the group has its own card.
+ *
+ * @param key the party's key in the authority
+ * @param replicaKey the voting key of its replica, which serves one group only
+ * @param address of its replica
+ */
+public record PartyCard(
+        String party,
+        ClientId key,
+        ClientId replicaKey,
+        Address address,
+        Instant made,
+        ByteString signature,
+        ByteString replicaSignature) {
+    private static final PublicNote FORM = new PublicNote(
+            "kingcobra party card 1",
+            List.of("party", "key", "replicaKey", "address", "made", "signature", "replicaSignature"));
+
+    /**
+     * Checks the card.
+     *
+     * @throws IllegalArgumentException if the name is malformed, or a signature is invalid
+     */
+    public PartyCard {
+        checkArgument(
+                Charter.isName(party), "expected a party's name of at most 32 lower-case letters, digits and hyphens");
+        Digest signed = FORM.digest(List.of(party, key, replicaKey, address, made));
+        checkArgument(
+                Ed25519.fastest().verify(key, signed, signature)
+                        && Ed25519.fastest().verify(replicaKey, signed, replicaSignature),
+                "the card was altered, because its keys have not signed it");
+    }
+
+    /** Makes a card. */
+    public static PartyCard sign(String party, Identity key, Identity replicaKey, Address address, Instant now) {
+        Instant made = now.truncatedTo(ChronoUnit.MICROS);
+        Digest signed = FORM.digest(List.of(party, key.id(), replicaKey.id(), address, made));
+        return new PartyCard(
+                party, key.id(), replicaKey.id(), address, made, key.sign(signed), replicaKey.sign(signed));
+    }
+
+    /**
+     * Reads a file with a card's {@link #text}.
+     *
+     * @throws IOException if it cannot be read, is no card, or was altered
+     */
+    public static PartyCard read(Path file) throws IOException {
+        return FORM.read(
+                file,
+                values -> new PartyCard(
+                        values.next(),
+                        PublicNote.key(values.next()),
+                        PublicNote.key(values.next()),
+                        Address.parse(values.next()),
+                        Instant.parse(values.next()),
+                        ByteString.fromHex(values.next()),
+                        ByteString.fromHex(values.next())));
+    }
+
+    /** The contents of the card's file. They hold no secret. */
+    public String text() {
+        return FORM.print(List.of(party, key, replicaKey, address, made, signature, replicaSignature));
+    }
+}

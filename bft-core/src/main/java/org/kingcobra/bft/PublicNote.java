@@ -1,0 +1,69 @@
+package org.kingcobra.bft;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/** The text form of a card or a consent: a title, and then one line for each field. It survives being pasted into a mail. */
+record PublicNote(String title, List<String> fields) {
+    private static final int BYTES_MAX = 4 << 10;
+
+    String print(List<?> values) {
+        StringBuilder text = new StringBuilder(title + "\n");
+        for (int i = 0; i < values.size(); i++) {
+            Object value = values.get(i) instanceof ClientId id ? id.key() : values.get(i);
+            text.append(fields.get(i))
+                    .append(": ")
+                    .append(value instanceof ByteString bytes ? HexFormat.of().formatHex(bytes.toByteArray()) : value)
+                    .append('\n');
+        }
+        return text.toString();
+    }
+
+    /** The digest that a signature of these first fields covers. */
+    Digest digest(List<?> values) {
+        return Digest.of(ByteString.copyFromUtf8(print(values)));
+    }
+
+    <T> T read(Path file, Function<Iterator<String>, T> parser) throws IOException {
+        try (InputStream input = Files.newInputStream(file)) {
+            List<String> lines = new String(input.readNBytes(BYTES_MAX), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty())
+                    .toList();
+            checkArgument(
+                    lines.size() == fields.size() + 1 && lines.get(0).endsWith(title),
+                    "expected the line '%s', and then %s fields",
+                    title,
+                    fields.size());
+            List<String> values = new ArrayList<>();
+            for (String field : fields) {
+                String line = lines.get(values.size() + 1);
+                checkArgument(line.startsWith(field + ": "), "expected the field '%s'", field);
+                values.add(line.substring(field.length() + 2));
+            }
+            return parser.apply(values.iterator());
+        } catch (IllegalArgumentException | java.time.DateTimeException e) {
+            throw new IOException(
+                    file + ": " + SafeText.line(String.valueOf(e.getMessage())) + ". Ask its party for a new copy", e);
+        }
+    }
+
+    static ClientId key(String hex) {
+        return new ClientId(ByteString.fromHex(hex));
+    }
+}

@@ -1,0 +1,133 @@
+package org.kingcobra.bft.internal.remote;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Succession;
+import org.kingcobra.bft.internal.backup.GroupRecord;
+import org.kingcobra.bft.internal.backup.StoredGroup;
+import org.kingcobra.bft.internal.backup.Successor;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.log.FileStorage;
+import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/** The verified last state of a group, on which a recovery founds a successor. */
+final class LostGroup {
+    private final StoredGroup stored;
+    private final StoredGroup.Restored old;
+    private final List<Mount> mounts;
+
+    /** @param known its {@code group.yaml}; empty for an embedded group */
+    LostGroup(Path from, Optional<GroupConfig> known, List<Mount> mounts) throws IOException {
+        this.mounts = mounts;
+        stored = new StoredGroup(
+                from,
+                known.map(GroupRecord::of).or(() -> GroupFolder.enclosingRecord(from)),
+                known.flatMap(GroupConfig::history));
+        try {
+            old = stored.restore(mounts);
+        } catch (MalformedStateException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        if (!old.host().hasServices()) {
+            throw new IOException(old.source()
+                    + " holds no certified batch with a state of the services: use another folder or backup");
+        }
+    }
+
+    /** The longest chain that the state, the files or the group.yaml know. */
+    ConfigurationChain chain() {
+        return Collections.max(
+                List.of(stored.group().chain(), old.host().configurations()),
+                Comparator.comparingLong(chain -> chain.newest().number()));
+    }
+
+    /** A succession without consents. */
+    Succession succession(GroupConfig known, long clockMicros) {
+        BatchExecutor state = old.host();
+        return new Succession(
+                known.withChain(chain()).withHistory(stored.history()),
+                state.sequence(),
+                state.chainHead(),
+                Successor.stateOf(state),
+                clockMicros,
+                new TreeMap<>());
+    }
+
+    /** The new group's rules, by default the old ones. The size of pages decides how a state is laid out, so it stays. */
+    GroupConfig.Rules rules(Optional<GroupConfig.Rules> wanted) {
+        GroupConfig.Rules rules = wanted.orElse(stored.group().rules());
+        return new GroupConfig.Rules(
+                rules.window(),
+                rules.checkpointInterval(),
+                rules.clientsMax(),
+                rules.rememberedBytesMax(),
+                stored.group().rules().pageBytes(),
+                rules.batchEnvelopesMax(),
+                rules.envelopeBytesMax(),
+                rules.storedMebibytesMax());
+    }
+
+    Successor successor(
+            Genesis genesis, GroupConfig.Rules rules, SortedMap<String, String> settings, long clockMicros) {
+        return new Successor(
+                old.host(),
+                new GroupRecord(
+                        genesis, ConfigurationChain.of(genesis), rules, GroupRecord.ServiceRecord.of(mounts), settings),
+                clockMicros);
+    }
+
+    /** The file that makes the folder a group comes later, so an interrupted recovery leaves nothing that starts. */
+    static void seed(Successor successor, int id, SortedMap<Integer, ByteString> votes, Path replica)
+            throws IOException {
+        try (FileStorage files = FileStorage.open(replica)) {
+            successor.seed(id, votes, files);
+            GroupFolder.write(replica, files, () -> Storage.Outcome.WRITTEN);
+        }
+    }
+
+    Backups.Recovery report(Genesis genesis) {
+        long sequence = old.host().sequence();
+        List<String> warnings = new ArrayList<>();
+        if (stored.votedSequence() > sequence) {
+            warnings.add("The files know of batches up to " + stored.votedSequence()
+                    + ", but no certified decisions lead there. Clients may have been"
+                    + " told that those batches were executed. Another replica's folder may reach further.");
+        }
+        old.differingSequence()
+                .ifPresent(batch -> warnings.add("By batch " + batch
+                        + " the given services have answered differently than the old group's replicas say they did. Do not use the new group:"
+                        + " recover again with the old group's release, or from another folder."));
+        long newest = stored.group().chain().newest().number();
+        if (old.configuration() < newest) {
+            warnings.add("The keys of configuration " + old.configuration()
+                    + " have signed this state, and the group has since reached configuration " + newest
+                    + ". If keys were retired because they had leaked, make sure that the source is your own.");
+        }
+        Instant time = Instant.EPOCH.plus(old.host().agreedTimeMicros(), ChronoUnit.MICROS);
+        if (Duration.between(time, Instant.now()).toDays() >= GroupOptions.EngineSettings.CLOCK_JUMP_DAYS_MAX - 1) {
+            warnings.add("Agreed time continues from " + time
+                    + ". So large a jump needs consent: start the replicas with --confirm-date and today's date.");
+        }
+        return new Backups.Recovery(
+                genesis, stored.group().genesis().groupId(), old.source(), sequence, time, warnings);
+    }
+}

@@ -1,0 +1,179 @@
+package org.kingcobra.bft.internal.remote;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Comparators;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Consent;
+import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.Succession;
+import org.kingcobra.bft.internal.backup.Successor;
+import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+
+/**
+ * One party's part in a recovery. The new id covers the state that this party has rebuilt. So a party with altered code or
+ * another backup arrives at another id, and its consent counts for nobody else.
+ */
+final class PartyRecovery implements Backups.Rebuilt {
+    /** New ids continue from the time of the newest card, so no card may come from far in the future. */
+    private static final Duration CLOCK_ERROR_MAX = Duration.ofDays(1);
+
+    private final List<PartyCard> cards;
+    private final Succession succession;
+    private final GroupConfig terms;
+    private final Genesis genesis;
+    private final Successor successor;
+    private final Backups.Recovery recovery;
+
+    PartyRecovery(LostGroup lost, GroupConfig old, Consortium parties, GroupConfig.Rules rules) throws IOException {
+        cards = parties.cards();
+        Instant newest = Instant.EPOCH;
+        for (PartyCard card : cards) {
+            if (lost.chain().lastWith(card.replicaKey()).isPresent() || wasReplica(card.replicaKey(), old)) {
+                throw new IOException(
+                        "the card of " + card.party() + " has the key of an old replica: ask for a new card");
+            } else if (card.made().isAfter(Instant.now().plus(CLOCK_ERROR_MAX))) {
+                throw new IOException("the card of " + card.party() + " is dated " + card.made()
+                        + ": correct the clock, and ask for a new card");
+            }
+            newest = Comparators.max(newest, card.made());
+        }
+        succession = lost.succession(old, TimeUnit.MILLISECONDS.toMicros(newest.toEpochMilli()));
+        terms = parties.found(lost.rules(Optional.of(rules)), old.services(), old.keyFolder())
+                .withClients(old.clients());
+        genesis = terms.genesis().withCharter(terms.genesis().charter().withOrigin(succession.origin()));
+        successor = lost.successor(genesis, terms.rules(), terms.services(), succession.clockMicros());
+        recovery = lost.report(genesis);
+    }
+
+    private static boolean wasReplica(ClientId key, GroupConfig group) {
+        return group.chain().lastWith(key).isPresent()
+                || group.succession()
+                        .filter(each -> wasReplica(key, each.predecessor()))
+                        .isPresent();
+    }
+
+    @Override
+    public Backups.Recovery recovery() {
+        return recovery;
+    }
+
+    @Override
+    public Authority oldAuthority() {
+        return succession.authority();
+    }
+
+    @Override
+    public Consent consent(Identity key, Identity replicaKey) {
+        int id = replicaId(replicaKey.id());
+        Consent consent = new Consent(
+                cards.get(id).party(),
+                genesis.groupId(),
+                succession.sequence(),
+                succession.state(),
+                key.id(),
+                key.sign(Succession.statement(genesis.groupId())),
+                successor.vote(id, replicaKey));
+        check(consent, id);
+        return consent;
+    }
+
+    private int replicaId(ClientId key) {
+        int id = genesis.replicas().indexOf(key);
+        checkArgument(id >= 0, "no card has the key of your replica: add your own card");
+        return id;
+    }
+
+    @Override
+    public GroupConfig complete(List<Consent> consents, ClientId replicaKey, Path folder) throws IOException {
+        SortedMap<Integer, ByteString> votes = new TreeMap<>();
+        Map<ClientId, ByteString> signatures = new TreeMap<>();
+        for (Consent consent : consents) {
+            int id = genesis.charter().operators().indexOf(consent.party());
+            checkArgument(
+                    id >= 0,
+                    "%s has consented, but has no card: compare your cards with that party's",
+                    consent.party());
+            check(consent, id);
+            checkArgument(
+                    votes.put(id, consent.vote()) == null, "%s has two consents: give each once", consent.party());
+            if (oldAuthority().includes(consent.key())) {
+                signatures.put(consent.key(), consent.signature());
+            }
+        }
+        GroupConfig config = new GroupConfig(
+                genesis,
+                ConfigurationChain.of(genesis),
+                terms.rules(),
+                terms.addresses(),
+                terms.clients(),
+                terms.services(),
+                folder,
+                Optional.of(genesis.groupId()),
+                Optional.of(succession.with(signatures)));
+        checkArgument(
+                votes.size() >= genesis.size().quorum(),
+                "the new group starts on the consents of %s parties, and has %s",
+                genesis.size().quorum(),
+                votes.size());
+
+        int id = replicaId(replicaKey);
+        Path data = GroupFolder.replica(folder, id);
+        Path file = folder.resolve(GroupConfig.FILE_NAME);
+        if (Files.exists(file)) {
+            throw new IOException(file + " exists, and a recovery replaces no file: name the folder of your new card");
+        } else if (Files.exists(data)) {
+            throw new IOException(data + " exists: if an interrupted recovery has left it, delete it");
+        }
+        LostGroup.seed(successor, id, votes, data);
+        config.save(file);
+        return config;
+    }
+
+    private void check(Consent consent, int id) {
+        String party = consent.party();
+        checkArgument(
+                consent.sequence() == succession.sequence(),
+                "%s has consented to batch %s, and your source ends with batch %s: agree on one backup",
+                party,
+                consent.sequence(),
+                succession.sequence());
+        checkArgument(
+                consent.state().equals(succession.state()),
+                "%s has consented to another state than you have rebuilt: compare your releases, or leave its consent out",
+                party);
+        checkArgument(
+                consent.successor().equals(genesis.groupId()),
+                "%s has consented to another group: compare the cards, the options and the old group.yaml",
+                party);
+        boolean isOldKey = oldAuthority().includes(consent.key())
+                && oldAuthority().parties().getOrDefault(consent.key(), party).equals(party);
+        checkArgument(
+                isOldKey || consent.key().equals(cards.get(id).key()),
+                "the consent of %s is not signed by that party's key",
+                party);
+        checkArgument(
+                successor.isVote(id, consent.vote()),
+                "the consent of %s was altered: its replica has not signed this state",
+                party);
+    }
+}

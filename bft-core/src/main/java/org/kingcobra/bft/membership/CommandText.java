@@ -1,0 +1,69 @@
+package org.kingcobra.bft.membership;
+
+import com.google.protobuf.ByteString;
+import java.util.HexFormat;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.ClientPolicyProto;
+import org.kingcobra.bft.internal.wire.ReconfigureProto;
+
+/** Describes a command of the authority to those who are asked to approve it. Keys are never abbreviated. */
+final class CommandText {
+    private CommandText() {}
+
+    static String of(AuthorityCommandProto command) {
+        return switch (command.getCommandCase()) {
+            case RECONFIGURE -> of(command.getReconfigure());
+            case CLIENT_POLICY -> of(command.getClientPolicy());
+            case PERMIT -> "permit the client " + hex(command.getPermit());
+            case REVOKE -> "revoke the client " + hex(command.getRevoke());
+            case AUTHORITY -> of(Authority.decode(command.getAuthority()));
+            case UPGRADE ->
+                "switch the service with tag " + command.getUpgrade().getTag() + " to version "
+                        + command.getUpgrade().getVersion();
+            case LIFT ->
+                "lift the conviction of " + hex(command.getLift().getKey()) + ": "
+                        + SafeText.json(command.getLift().getReasonBytes());
+            case RESUME -> "let standbys replace further convicted voters";
+            case REQUEST -> "run the request " + hex(command.getRequest());
+            case RETRACT -> "retract the sender's approvals";
+            case COMMAND_NOT_SET -> "do nothing";
+        };
+    }
+
+    private static String of(ReconfigureProto change) {
+        String at = change.getAddress().isEmpty() ? "" : " at " + SafeText.line(change.getAddress());
+        String key = " the key " + hex(change.getKey()) + at
+                + (change.getParty().isEmpty() ? "" : ", run by " + SafeText.line(change.getParty()));
+        return switch (change.getKind()) {
+            case ADD -> "add replica " + change.getSeat() + " with" + key;
+            case ADD_STANDBY -> "add standby " + change.getSeat() + " with" + key;
+            case REPLACE -> "give replica " + change.getSeat() + key;
+            case MOVE -> "reach replica " + change.getSeat() + at;
+            case REMOVE ->
+                "remove replica " + change.getSeat()
+                        + (change.getMayLowerF() ? ", even if the group then tolerates fewer faults" : "");
+            case WITHDRAW -> "withdraw the replacement that waits";
+            default -> "do nothing";
+        };
+    }
+
+    private static String of(ClientPolicyProto policy) {
+        String deposit = policy.getDepositService() == 0
+                ? ""
+                : ", and those with a deposit of " + policy.getDepositMin() + " in the service with tag "
+                        + policy.getDepositService();
+        return policy.getRestricted() ? "serve only the permitted clients" + deposit : "serve every client";
+    }
+
+    private static String of(Authority next) {
+        return next.keys().stream()
+                .map(key -> (next.parties().isEmpty() ? "" : next.parties().get(key) + "=") + hex(key.key()))
+                .collect(Collectors.joining(" ", "hand the group over to " + next.threshold() + " of ", ""));
+    }
+
+    private static String hex(ByteString bytes) {
+        return HexFormat.of().formatHex(bytes.toByteArray());
+    }
+}

@@ -1,0 +1,90 @@
+package org.kingcobra.cli.group;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.KeyFolder;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "party",
+        description = {
+            "Creates one party's private keys, and its public card for init or recover.",
+            "It keeps an authority.p12 in the folder, or an authority.pub of an SSH agent."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+public final class PartyCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "NAME", description = "lower-case letters, digits and hyphens")
+    private String name;
+
+    @Option(
+            names = "--dir",
+            required = true,
+            paramLabel = "FOLDER",
+            description = "the party's own folder; existing files are never replaced")
+    private Path folder;
+
+    @Option(
+            names = "--host",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "the address of the party's replica")
+    private String host;
+
+    @Override
+    public Integer call() throws UsageException {
+        KeyFolder keys = new KeyFolder(folder);
+        if (keys.has(KeyFolder.REPLICA) || Files.exists(folder.resolve(GroupConfig.FILE_NAME))) {
+            throw new UsageException(
+                    SafeText.line(folder + " is in use, and a card serves one group only: choose a new folder"));
+        }
+        boolean hasKey = keys.has(GroupConfig.AUTHORITY);
+        Identity key =
+                hasKey ? GroupFileOptions.checked(() -> keys.identity(GroupConfig.AUTHORITY)) : Identities.generate();
+        Identity replica = Identities.generate();
+        PartyCard card =
+                GroupFileOptions.checked(() -> PartyCard.sign(name, key, replica, Address.parse(host), Instant.now()));
+        Path file = folder.resolve(name + ".card");
+        try {
+            Files.createDirectories(folder);
+            if (!hasKey) {
+                keys.saveIdentity(GroupConfig.AUTHORITY, key);
+            }
+            keys.saveIdentity(KeyFolder.REPLICA, replica);
+            Files.writeString(file, card.text(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+        } catch (IOException | GroupStartException e) {
+            throw new UsageException(SafeText.line("cannot write to " + folder + ": " + RecoverCommand.describe(e)));
+        }
+        spec.commandLine()
+                .getOut()
+                .print("Send " + file + " to the other parties. It holds no secret.\n"
+                        + (hasKey
+                                ? ""
+                                : "Keep a copy of " + keys.keyFile(GroupConfig.AUTHORITY)
+                                        + " on another disk: a recovery needs it.\n"));
+        keys.passwordWarning(KeyFolder.REPLICA)
+                .ifPresent(warning -> spec.commandLine().getErr().println("kingcobra: " + warning));
+        return ExitCode.OK;
+    }
+}

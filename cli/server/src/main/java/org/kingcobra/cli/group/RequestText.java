@@ -1,0 +1,53 @@
+package org.kingcobra.cli.group;
+
+import com.google.protobuf.ByteString;
+import java.util.Map;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.http.internal.JsonDecoder;
+import org.kingcobra.http.internal.JsonEncoder;
+
+/** Converts a proposed command of a service to and from JSON, by the group's own schema. */
+final class RequestText {
+    private final ApiSchema schema;
+
+    RequestText(Client client) {
+        schema = Describe.ask(client);
+    }
+
+    ByteString encode(String name, String json, Map<String, ClientId> names) {
+        ApiSchema.Entry entry = command(name)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the group has no command " + SafeText.of(name) + ": see kingcobra client describe"));
+        return NamedRequest.payloadFor(entry, new JsonEncoder(schema, names).encode(entry.type(), name, json));
+    }
+
+    /** The command's name and all its values; empty if the schema cannot read them. */
+    Optional<String> request(ByteString payload) {
+        return NamedRequest.decode(payload)
+                .flatMap(request -> command(request.name())
+                        .flatMap(entry -> JsonDecoder.decoded(schema, request.body(), unused -> entry.type()))
+                        .map(json -> request.name() + " " + json));
+    }
+
+    String answer(ByteString payload, Reply reply) {
+        return NamedRequest.decode(payload)
+                .flatMap(request -> command(request.name()))
+                .flatMap(entry -> JsonDecoder.decoded(
+                        schema, reply.result(), unused -> entry.answer().orElseThrow()))
+                .orElseGet(() -> JsonDecoder.undecoded(reply.result()));
+    }
+
+    private Optional<ApiSchema.Entry> command(String name) {
+        return schema.entries().stream()
+                .filter(entry ->
+                        entry.kind() == ApiSchema.Kind.COMMAND && entry.name().equals(name))
+                .findFirst();
+    }
+}
