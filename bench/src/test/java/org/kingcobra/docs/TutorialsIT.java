@@ -1,5 +1,9 @@
 package org.kingcobra.docs;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Splitter;
@@ -22,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the four tutorials in one shell: it writes their files, runs their commands, and compares the output that they
+ * Follows the tutorials in a shell: it writes their files, runs their commands, and compares the output that they
  * show ({@link TutorialPage}). Each replica is a process.
  *
  * <p>Three things differ from a reader's run. The ports are free ones. Maven cannot be nested cheaply, so {@code mvn} is
@@ -38,7 +42,7 @@ class TutorialsIT {
     /** Makes the stand-ins. The tutorials' two builds of KingCobra then have nothing left to do. */
     private static final String SET_UP = """
             mkdir -p docs/examples cli/server/target ~/bin ~/archive/kingcobra/{bin,lib}
-            cp -r "$ROOT/docs/examples/project" docs/examples
+            cp -r "$ROOT"/docs/examples/{project,invoices} docs/examples
             cp "$ROOT/cli/server/src/archive/bin/kingcobra" ~/archive/kingcobra/bin
             cp ~/class-path.jar ~/archive/kingcobra/lib
             tar -czf cli/server/target/kingcobra-server-0.tar.gz -C ~/archive kingcobra
@@ -56,22 +60,34 @@ class TutorialsIT {
             """;
 
     @Test
-    void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException {
-        writeClassPathJar(home.resolve("class-path.jar"));
+    void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException { follow(PAGES, home, () -> {}); }
+
+@Test
+void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
+KeyWatch keys = new KeyWatch(home.resolve("parties"));
+follow(List.of("four-parties"), home, keys::check);
+
+assertEquals(4 + 3 + 4 + 1 + 4, keys.count(), "parties, clerks, first replicas, a replaced one and recovered ones");
+assertTrue(Files.readAllLines(home.resolve("parties/Invoices.java")).size() <= 120);
+Files.copy(home.resolve("parties/acme/safe/authority.p12"), home.resolve("parties/mail/attachment"));
+assertThrows(AssertionError.class, keys::check);
+}
+
+private static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException { writeClassPathJar(home.resolve("class-path.jar"));
         Map<String, String> environment = Map.of(
                 "ROOT", ROOT.toString(),
                 "HOME", home.toString(),
-                "PATH", home.resolve("bin") + File.pathSeparator + System.getenv("PATH"),
+                "PATH", home.resolve("bin") + File.pathSeparator + Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + System.getenv("PATH"),
                 "JAVA_HOME", System.getProperty("java.home"),
                 "KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         int firstPort = firstFreePort();
         Pattern ports = Pattern.compile("\\b(" + String.join("|", PORTS) + ")\\b");
         try (Terminal terminal = new Terminal(Files.createDirectory(home.resolve("checkout")), environment, home)) {
             TutorialPage.follow("```sh\n" + SET_UP + "```", terminal);
-            for (String name : PAGES) {
+            for (String name : pages) {
                 String page = ports.matcher(Files.readString(ROOT.resolve("docs/tutorial/" + name + ".md")))
                         .replaceAll(port -> Integer.toString(firstPort + PORTS.indexOf(port.group())));
-                TutorialPage.follow(page, terminal);
+                TutorialPage.follow(page, terminal, afterCommands);
             }
         }
     }

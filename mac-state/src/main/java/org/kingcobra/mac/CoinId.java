@@ -26,7 +26,7 @@ public record CoinId(long serial) implements Comparable<CoinId> {
     }
 
     /**
-     * Returns an id that is unique across mints: a version 8 UUID (RFC 9562, 5.8). It holds 60 bits derived from the
+     * Returns an id that is unique across the keys of mints: a version 8 UUID (RFC 9562, 5.8). It holds 60 bits derived from the
      * mint's key and 62 bits of serial number, so {@link #of} can reverse it.
      */
     public UUID uuid(ClientId mint) {

@@ -150,7 +150,8 @@ public final class BackupTaker {
                 .map(BackupResponse::getRefusal)
                 .filter(refusal -> !refusal.isEmpty())
                 .toList();
-        if (refusals.size() > asked.size().f()) {
+        // Up to 2f replicas may not know yet that the key has joined the authority.
+if (refusals.size() >= asked.size().responsive()) {
             throw new IOException("the replicas refuse the backup: "
                     + CharMatcher.inRange(' ', '~').retainFrom(refusals.get(0)));
         }

@@ -125,10 +125,6 @@ class BackupsIT {
         group.start(0, 1, 2, 3);
         new GroupAuthority(group.client(LoopbackGroup.AUTHORITY))
                 .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1));
-        // Two replicas that still know the old authority would refuse Bob's backup.
-        LoopbackGroup.await(() -> IntStream.range(0, 4)
-                .allMatch(id ->
-                        group.server(id).endpoint.configurations().newest().isAuthorityKey(BOB.id())));
         Path file = folder.resolve("backup");
         Backups.take(group.config, BOB, file);
         group.close();

@@ -1,0 +1,199 @@
+package org.kingcobra.bft.internal.remote;
+
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.Set;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.internal.net.FreeAddresses;
+import java.util.stream.IntStream;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Optional;
+import java.util.List;
+import org.kingcobra.bft.Client;
+import java.nio.file.Files;
+import org.kingcobra.bft.ReplicaOptions;
+import java.nio.file.Path;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.model.Identity;
+import java.time.Instant;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import java.io.IOException;
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.Consent;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.ClientId;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Backups;
+import org.junit.jupiter.api.AfterEach;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.membership.Authority;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.kingcobra.bft.internal.remote.Registry.Note;
+import org.kingcobra.bft.internal.remote.Registry.Show;
+import org.kingcobra.bft.internal.remote.Registry.Share;
+import org.kingcobra.bft.internal.remote.Registry.Erase;
+import org.kingcobra.bft.internal.remote.Registry.EraseQuietly;
+import org.kingcobra.bft.internal.remote.Registry.Noted;
+import org.kingcobra.bft.internal.remote.Registry.Denial;
+import org.junit.jupiter.api.function.Executable;
+
+/** Four parties over TLS. Two of them cheat, and one of those with its replica too. */
+class PartiesIT {
+    private static final List<String> NAMES = List.of("a", "b", "c", "d");
+    private static final GroupConfig.Rules RULES = GroupConfig.Rules.usual();
+    private static final Mount IDS = IdempotencyService.mount();
+
+    private Path folder;
+    private Consortium founders;
+    private LoopbackGroup group;
+
+    private static Identity key(String name) { return Identities.wellKnown(name); }
+
+    private static Consortium cards(String generation) {
+        return new Consortium(NAMES.stream().map(name -> PartyCard.sign(name, key(name), key(generation + name), FreeAddresses.next(), Instant.now())).toList(), 3);
+    }
+
+    private static LoopbackGroup start(GroupConfig config, String generation) throws InterruptedException {
+        LoopbackGroup started = new LoopbackGroup(config);
+        started.mounts.clear();
+        started.mounts.addAll(List.of(Registry.HONEST, IDS));
+        for (int id = 0; id < NAMES.size(); id++) {
+            started.join(id, ReplicaOptions.DEFAULT.withIdentity(key(generation + NAMES.get(id)))
+                .withData(config.keyFolder().resolve(generation + NAMES.get(id)).resolve("replica-" + id)));
+        }
+        for (int id = 0; id < NAMES.size(); id++) { assertTrue(started.server(id).awaitReady(LoopbackGroup.WAIT)); }
+        return started;
+    }
+
+    @BeforeEach
+    void found(@TempDir Path temporary) throws InterruptedException {
+        folder = temporary;
+        founders = cards("old-");
+        group = start(founders.found(RULES, Map.of(), folder), "old-");
+    }
+
+    @AfterEach
+    void stop() { group.close(); }
+
+    private GroupAuthority party(String name) { return new GroupAuthority(group.client(key(name))); }
+
+    private Client clerkOf(String name) {
+        party(name).permit(key("clerk of " + name).id());
+        return group.client(key("clerk of " + name));
+    }
+
+    private static void assertRefused(String reason, Executable attempt) {
+        String message = String.valueOf(assertThrows(Exception.class, attempt).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void aClientReadsAnotherPartysDataInNoWay() throws InterruptedException {
+        Client own = clerkOf("a");
+        Client spy = clerkOf("b");
+        List<String> heard = new CopyOnWriteArrayList<>();
+        var unused = spy.on(Noted.class, "a", event -> heard.add(event.text()));
+        RequestIds.call(own, "invoice", new Note("secret"));
+
+        assertEquals("secret", own.call(new Show("a")));
+        ByteString query = NamedRequest.payloadOf(new Show("a"));
+        assertRefused("NOT_YOURS", () -> spy.call(new Show("a")));
+        assertTrue(spy.readReceipt(NamedRequest.TAG, query).reply().is(Denial.NOT_YOURS));
+        assertTrue(spy.execute(NamedRequest.TAG, query).is(Denial.NOT_YOURS));
+        assertTrue(RequestIds.execute(spy, "invoice", NamedRequest.TAG, query).is(Denial.NOT_YOURS));
+        assertEquals(1, follow(own).events().size());
+        assertRefused("NOT_A_READER", () -> follow(spy));
+
+        // A subscription goes on after the events that the guard has withheld.
+        for (String text : List.of("shared", "shared again")) {
+            own.call(new Share("b"));
+            LoopbackGroup.await(() -> { own.call(new Note(text)); return heard.contains(text); });
+            own.call(new Share("c"));
+            own.call(new Note("secret"));
+        }
+        assertEquals(Set.of("shared", "shared again"), Set.copyOf(heard));
+    }
+
+    private static EventPage<ByteString> follow(Client client) throws InterruptedException {
+        try (EventFollower<ByteString> follower = EventFollower.ofBytes(client, "registry", "a", List.of("Noted"))) {
+            follower.seekToOldest();
+            return follower.next();
+        }
+    }
+
+    @Test
+    void aMinorityWithAllItsPastKeysChangesNoVoterAndNamesNoSuccessor() throws IOException, InterruptedException {
+        clerkOf("b").close();
+        Path early = folder.resolve("early");
+        Backups.take(group.config, key("a"), early);
+        Authority renewed = Authority.ofParties(Map.of("a", key("a").id(), "e", key("e").id(), "c", key("c2").id(), "d", key("d2").id()), 3);
+        List.of("c", "d").forEach(name -> assertRefused("proposal 1 has", () -> party(name).transferTo(renewed)));
+        GroupAuthority honest = party("a");
+        honest.approve(honest.proposals().get(0));
+        
+        LoopbackGroup.await(() -> IntStream.range(0, 4).allMatch(id -> group.server(id).endpoint.replica.inspect(state -> !state.permits(key("b").id()))));
+
+        ClientId puppet = key("puppet").id();
+        List.of("c2", "d2", "d2").forEach(name -> assertRefused("proposal 2 has", () -> party(name).replace(0, puppet, "")));
+        List.of("b", "c", "d", "clerk of b").forEach(name -> assertRefused("CLIENT_NOT_PERMITTED", () -> party(name).replace(0, puppet, "")));
+        assertEquals(-1, honest.configuration().replicaIdOf(puppet));
+
+        Backups.Rebuilt stale = Backups.rebuild(early, group.config, cards("new-"), RULES, Registry.HONEST, IDS);
+        GroupConfig forged = complete(stale, "d", consent(stale, "b"), consent(stale, "c"), consent(stale, "d"));
+        GroupConfig trusted = group.config.withChain(honest.chain(group.config.chain()));
+        assertTrue(forged.succession().orElseThrow().reasonAgainst(trusted).orElseThrow().contains("retired keys"));
+    }
+
+    private static Consent consent(Backups.Rebuilt rebuilt, String name) { return rebuilt.consent(key(name), key("new-" + name)); }
+
+    private GroupConfig complete(Backups.Rebuilt rebuilt, String name, Consent... consents) throws IOException {
+        return rebuilt.complete(List.of(consents), key("new-" + name).id(), folder.resolve("new-" + name));
+    }
+
+    @Test
+    void aRecoveryNeedsThreePartiesThatHaveRebuiltTheSameState() throws IOException, InterruptedException {
+        clerkOf("a").call(new Note("bank C"));
+        Path backup = folder.resolve("backup");
+        Backups.take(group.config, key("d"), backup);
+        group.close();
+        GroupConfig old = group.config;
+        Consortium parties = cards("new-");
+        Backups.Rebuilt honest = Backups.rebuild(backup, old, parties, RULES, Registry.HONEST, IDS);
+        Backups.Rebuilt altered = Backups.rebuild(backup, old, parties, RULES, Registry.storing(text -> "bank D"), IDS);
+        Backups.Rebuilt elsewhere = Backups.rebuild(backup, old, cards("new-"), RULES, Registry.HONEST, IDS);
+        Consent a = consent(honest, "a");
+        Consent b = consent(honest, "b");
+        Consent c = consent(Backups.rebuild(backup, old, parties, RULES, Registry.HONEST, IDS), "c");
+
+        assertRefused("d has consented to another state", () -> complete(honest, "a", a, b, consent(altered, "d")));
+        assertRefused("needs the consents of 3", () -> complete(altered, "a", consent(altered, "c"), consent(altered, "d")));
+        assertRefused("another group", () -> complete(honest, "a", a, b, consent(elsewhere, "c")));
+        assertRefused("b has two consents", () -> complete(honest, "a", a, b, b));
+        assertRefused("was altered", () -> complete(honest, "a", a, b, new Consent("c", c.successor(), c.sequence(), c.state(), c.key(), c.signature(), b.vote())));
+        assertRefused("not signed by that party", () -> honest.consent(key("d"), key("new-c")));
+        assertRefused("key of an old replica", () -> Backups.rebuild(backup, old, founders, RULES, Registry.HONEST, IDS));
+        assertRefused("belongs to parties", () -> Backups.recover(backup, Backups.OldGroup.of(old, key("a"), key("b"), key("c")), new Backups.NewGroup(folder.resolve("new-a"), List.of()), Registry.HONEST, IDS));
+        assertFalse(Files.exists(folder.resolve("new-a")));
+
+        for (String name : NAMES) { var unused = complete(honest, name, a, b, c); }
+        Path file = folder.resolve("new-d").resolve(GroupConfig.FILE_NAME);
+        GroupConfig next = GroupConfig.load(file);
+        assertEquals(Optional.empty(), next.succession().orElseThrow().reasonAgainst(old));
+        group = start(next.withKeyFolder(folder), "new-");
+        assertEquals("bank C", group.client(key("clerk of a")).call(new Show("a")));
+
+        Files.writeString(file, Files.readString(file).replaceFirst("(?m)^.*\\p{XDigit}{128}.*\n", ""));
+        assertRefused("needs the consents of 3", () -> GroupConfig.load(file));
+    }
+}
