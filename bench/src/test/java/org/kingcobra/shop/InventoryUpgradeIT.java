@@ -268,7 +268,7 @@ class InventoryUpgradeIT {
     }
 
     private void assertTheStandardServicesRunBesideIt(Path release) {
-        run(0, "client", "--config", groupFile(), "--as", "mint", "mint", "3", "alice");
+        run(0, "client", "--config", groupFile(), "--as", "authority", "mint", "3", "alice");
         run(
                 0,
                 "backup",

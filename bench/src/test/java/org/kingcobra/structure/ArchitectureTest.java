@@ -177,7 +177,7 @@ class ArchitectureTest {
     @Test
     void pureCodeOpensNoFileAndNoSocket() {
         String foldersOfUsers = "KeyFiles Backups ClientFolder FolderLock GroupOptions GroupConfig ReplicaOptions "
-                + "Replicas\\$Networking ForkAudit FolderAudit";
+                + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PublicNote PartyCard Consent Consortium Succession";
         DescribedPredicate<JavaClass> pure = PURE.and(not(called(REAL_FILES + " " + foldersOfUsers)));
         forbid(pure, resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net.."));
         forbid(

@@ -1,5 +1,7 @@
 package org.kingcobra.bft;
 
+import com.google.common.collect.ImmutableMap;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableSortedMap;
@@ -44,7 +46,7 @@ public record Succession(
                 predecessor.history().isPresent()
                         && predecessor.chain().newest().authority().isPresent(),
                 "expected a predecessor with a history and an authority");
-        predecessor = predecessor.withClients(Map.of()).withKeyFolder(Path.of(""));
+        predecessor = predecessor.withClients(ImmutableMap.of()).withKeyFolder(Path.of(""));
         consents = ImmutableSortedMap.copyOf(consents);
     }
 
@@ -56,7 +58,7 @@ public record Succession(
                 .digest();
     }
 
-    /** A digest of all but the consents, for the new group's {@link Charter}. */
+    /** A digest of all but the consents, for the new group's charter. */
     public Digest origin() {
         ConfigurationChain chain = predecessor.chain();
         return Digest.hasher()

@@ -109,7 +109,7 @@ public final class GroupAuthority {
                 expecting(proposal.configuration()).order(proposal.command().approving(proposal.number()));
         boolean namesConfiguration =
                 proposal.command().request().isEmpty() && !reply.result().isEmpty();
-        if (namesConfiguration) {
+        if (namesConfiguration && !proposal.command().dismisses(client.id())) {
             awaitBegin(decode(Codec.LONG, reply));
         }
         return reply;

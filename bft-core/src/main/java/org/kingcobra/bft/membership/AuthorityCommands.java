@@ -88,7 +88,10 @@ public final class AuthorityCommands {
             return encoded.hasRequest() ? Optional.of(encoded.getRequest()) : Optional.empty();
         }
 
-        /** The command in words, with all that it would change. */
+        /** Whether the command hands the group over to other keys than this one. */
+public boolean dismisses(ClientId key) { return encoded.hasAuthority() && !encoded.getAuthority().getKeysList().contains(key.key()); }
+
+/** The command in words, with all that it would change. */
         @Override
         public String toString() {
             return CommandText.of(encoded);

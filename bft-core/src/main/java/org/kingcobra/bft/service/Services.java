@@ -34,7 +34,7 @@ public final class Services {
      * @throws IllegalArgumentException if a type of the service cannot be replicated; the message names the field
      */
     public static Mount mount(Function<Definition, ?> factory) {
-        return mount(factory, Map.of());
+        return mount(factory, ImmutableMap.of());
     }
 
     /** As {@link #mount(Function)}, with the values for {@link Definition#groupSetting}: those of {@code GroupConfig.services()}. */
@@ -50,7 +50,7 @@ public final class Services {
 
     /** As {@link #mount(Function)}, under a lower-case name. The tag follows from the name. */
     public static Mount mount(String name, Function<Definition, ?> factory) {
-        return mount(name, factory, Map.of());
+        return mount(name, factory, ImmutableMap.of());
     }
 
     /** As {@link #mount(Function, Map)}, under a lower-case name. */
@@ -65,7 +65,7 @@ public final class Services {
 
     /** As {@link #mount(String, Function)}, with a chosen tag, which is its position in the order of services. */
     public static Mount mount(int tag, String name, Function<Definition, ?> factory) {
-        return mount(tag, name, factory, Map.of());
+        return mount(tag, name, factory, ImmutableMap.of());
     }
 
     private static Mount mount(int tag, String name, Function<Definition, ?> factory, Map<String, String> settings) {
@@ -78,7 +78,7 @@ public final class Services {
      * group need this.
      */
     public static Service define(StateSpace space, Function<Definition, ?> factory) {
-        return new TypedService(space, factory, Map.of());
+        return new TypedService(space, factory, ImmutableMap.of());
     }
 
     /** All that a mounted service declares, in the order of its declarations; empty unless it is a typed service. */

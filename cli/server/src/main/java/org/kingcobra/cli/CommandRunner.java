@@ -39,7 +39,7 @@ import picocli.CommandLine.TypeConversionException;
             "1:the command found a problem, such as a malformed line or a violated invariant",
             "2:an option or a file is invalid; nothing was written to standard output",
             "3:the group could not be started or did not answer, or the output could not be written",
-            "4:an approval was recorded, and other key holders must run the same command"
+            "4:an approval was recorded, and other key holders must approve the proposal"
         })
 public final class CommandRunner {
     private final List<CommandGroup> groups;

@@ -161,7 +161,7 @@ final class ReplicaSection {
                 .orElseGet(() -> conviction
                         .replacedBy()
                         .map(id -> "replaced by standby " + id)
-                        .orElse("removed by the authority"));
+                        .orElse("no longer a member"));
     }
 
     private static String words(Enum<?> constant) {

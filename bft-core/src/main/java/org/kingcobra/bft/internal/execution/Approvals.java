@@ -81,24 +81,22 @@ final class Approvals {
 
         ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
         Proposal found = open.view().values().stream()
-                .filter(each -> each.encoded().equals(encoded))
+                .filter(each -> each.encoded().equals(encoded) && isMeant(each, command, own.key()))
                 .findFirst()
                 .orElseGet(() -> new Proposal(lastNumber.get() + 1, command.getConfiguration(), encoded, List.of()));
-        boolean isOpen = open.contains(found.number());
-        if (command.getProposal() != 0 && !(isOpen && found.number() == command.getProposal())) {
-            return Reply.refused(CoreStatus.PROPOSAL_REFUSED, "no open proposal has this number and this command");
-        } else if (command.getProposal() == 0 && isOpen && command.hasRequest()) {
-            return Reply.refused(
-                    CoreStatus.PROPOSAL_REFUSED,
-                    "proposal " + found.number() + " has this command already: approve it by its number");
-        }
-        Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
+        if (command.getProposal() != 0 && !open.contains(found.number())) {
+return Reply.refused(CoreStatus.PROPOSAL_REFUSED, "no open proposal has this number and this command"); }
+Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
         return command.hasRequest()
                 ? approveRequest(approved, own.key(), effect)
                 : approveChange(approved, own.key(), effect);
     }
 
-    /** If the service refuses the command, its proposal stays open without the last approval. */
+    /** Another key's equal request is never in the way, or that key could block it by retracting and proposing it again. */
+private static boolean isMeant(Proposal equal, AuthorityCommandProto command, ClientId sender) {
+return command.getProposal() == 0 ? !command.hasRequest() || equal.approvers().contains(sender) : equal.number() == command.getProposal(); }
+
+/** If the service refuses the command, its proposal stays open without the last approval. */
     private Reply approveRequest(Proposal proposal, ClientId sender, Supplier<Reply> effect) {
         if (!authority().isMetBy(proposal.approvers())) {
             return keep(proposal, sender);

@@ -355,11 +355,12 @@ public final class CoreCommands {
                 : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "the key is not convicted");
     }
 
-    /** A sender that gives up its own key goes on the list of clients, so that it can still learn of the outcome. */
+    /** An owner that gives up its key goes on the list of clients, so that it learns the outcome. An expelled party does not. */
     private Reply transfer(Ordered ordered, AuthorityProto next) {
         Reply reply = state.configurations.transfer(next);
         ByteString sender = ordered.client().key();
-        if (reply.effective() && !next.getKeysList().contains(sender)) {
+        boolean hasOneOwner = state.configurations.chain().newest().parties().isEmpty();
+if (reply.effective() && hasOneOwner && !next.getKeysList().contains(sender)) {
             var unusedIfFull = state.permitted.edit(ordered, sender, /* permits= */ true);
         }
         return reply;

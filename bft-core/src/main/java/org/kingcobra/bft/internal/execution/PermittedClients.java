@@ -27,7 +27,10 @@ final class PermittedClients {
     /** The most keys that the authority as a whole may permit. Such a key leaves no entry when it is revoked. */
     static final int LISTED_MAX = 1 << 20;
 
-    private static final long DEPOSIT_STEPS_MAX = 1 << 13;
+    /** No party can have this name, so none can permit such a key again. */
+private static final PartyClient BANNED = new PartyClient("the group", /* isPermitted= */ false);
+
+private static final long DEPOSIT_STEPS_MAX = 1 << 13;
 
     private final Configurations configurations;
     private final Journal journal;
@@ -115,7 +118,7 @@ final class PermittedClients {
             return Reply.refused(
                     CoreStatus.RECONFIGURATION_REFUSED,
                     "the key belongs to "
-                            + ofParties.get(client).map(PartyClient::party).orElse("the group")
+                            + ofParties.getOrDefault(client, BANNED).party()
                             + ": generate a new one");
         } else if (keys >= keysPerPartyMax) {
             return Reply.refused(
@@ -164,10 +167,9 @@ final class PermittedClients {
         }
         ClientId client =
                 new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())); // A slice would keep its envelope.
-        Optional<PartyClient> owned = ofParties.get(client).filter(PartyClient::isPermitted);
-        if (!permits && owned.isPresent()) {
-            ofParties.put(client, new PartyClient(owned.get().party(), /* isPermitted= */ false));
-            return Reply.DONE;
+        if (!permits && ofParties.contains(client)) { ofParties.put(client, BANNED);
+if (listed.contains(client)) { listed.remove(client); }
+return Reply.DONE;
         } else if (!listed.contains(client) && (!permits || listed.size() >= LISTED_MAX)) {
             return Reply.refused(
                     CoreStatus.RECONFIGURATION_REFUSED,

@@ -64,7 +64,10 @@ class PartyRulesTest {
     void aGovernedCommandRunsOnceAtTheThirdApproval() {
         group.client("a").call(new Note("17"));
         Proposal proposal = proposeErasure();
-        assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> group.client("c").call(new Erase("a")));
+        assertEquals(proposal, proposeErasure());
+assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("c").call(new Erase("a")));
+assertEquals(2, party("c").proposals().size(), "an equal request neither approves nor blocks");
+party("c").retract();
         List.of("b", "c", "c").forEach(name -> assertWaits(() -> party(name).approve(proposal)));
         assertEquals("17", group.client("a").call(new Show("a")));
 
@@ -110,4 +113,12 @@ class PartyRulesTest {
         assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> group.client("a").call(new Erase("x".repeat(9_000))));
         assertEquals(40, party("b").proposals().size());
     }
+
+@Test
+void aPartyNeitherDodgesNorUndoesARevocationByTheOthers() {
+party("a").permit(clerk.id()); party("a").revoke(clerk.id());
+List.of("b", "c").forEach(name -> assertWaits(() -> party(name).revoke(clerk.id())));
+party("d").revoke(clerk.id());
+List.of("a", "b").forEach(name -> assertEnds(CoreStatus.RECONFIGURATION_REFUSED, () -> party(name).permit(clerk.id())));
+}
 }

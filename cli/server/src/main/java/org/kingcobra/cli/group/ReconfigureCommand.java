@@ -1,5 +1,7 @@
 package org.kingcobra.cli.group;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -119,7 +121,9 @@ public final class ReconfigureCommand implements Callable<Integer> {
                     .getOut()
                     .append(describe(proposal, client) + "\n")
                     .flush();
-            Reply reply = authority.approve(proposal);
+            checkArgument(proposal.command().request().map(request -> new RequestText(client).request(request).isPresent()).orElse(true), "this request cannot be shown, so it was not approved: ask for a plain command");
+Reply reply = authority.approve(proposal);
+if (proposal.command().dismisses(client.id())) { return "done: this key leaves the authority"; }
             return proposal.command()
                     .request()
                     .map(request -> "done: " + new RequestText(client).answer(request, reply))

@@ -1,5 +1,10 @@
 package org.kingcobra.cli.group;
 
+import java.util.Map;
+import org.kingcobra.bft.model.ClientId;
+import java.util.HexFormat;
+import java.util.TreeMap;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Sets;
@@ -103,11 +108,10 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--change",
             split = ",",
-            paramLabel = "PARTY",
-            description = "with --cards: a party that joins, leaves or has a new key")
-    private List<String> changes = List.of();
+            paramLabel = "PARTY=KEY", description = "with --cards: the confirmed key of a party that joins or has a new one; none if it leaves")
+private Map<String, String> changes = new TreeMap<>();
 
-    @Override
+@Override
     public Integer call() throws UsageException {
         Optional<GroupConfig> old = GroupFileOptions.checked(() -> configFile
                 .map(GroupConfig::load)
@@ -150,10 +154,11 @@ public final class RecoverCommand implements Callable<Integer> {
                     signers.isEmpty() ? own.identity(GroupConfig.AUTHORITY) : old.identity(signers.get(0)), replica);
             Path file = target.folder.resolve(consent.party() + ".consent");
             checkArgument(
-                    !Files.exists(file) || Consent.read(file).equals(consent),
+                    !Files.exists(file) || Consent.read(file).successor().equals(consent.successor()),
                     "%s accepts another successor, and two groups must never run: delete it only if that one cannot get enough consents",
                     file);
             Files.writeString(file, consent.text());
+if (!rebuilt.oldAuthority().includes(consent.key())) { lines.add("Your key is new, so your consent does not count for the old group. If you have an old key, name it with --as."); }
             lines.add("If you accept this, send " + file
                     + " to the other parties. Then repeat the command with --consents.");
         } else {
@@ -166,28 +171,24 @@ public final class RecoverCommand implements Callable<Integer> {
 
     /** Anybody can make a card in any name. So each must have its party's old key, unless the operator expects a change. */
     private void checkChanges(Authority old, Consortium parties) {
-        Set<String> changed = new TreeSet<>(old.parties().values());
-        for (PartyCard card : parties.cards()) {
-            if (card.party().equals(old.parties().get(card.key()))) {
-                changed.remove(card.party());
-            } else {
-                changed.add(card.party());
-            }
-        }
-        changes.forEach(changed::remove);
-        checkArgument(
-                changed.isEmpty(),
-                "no card shows the old key of %s. A party copies its authority.p12 into the new folder before it makes its card."
-                        + " If a party really joins, leaves or has a new key, confirm that with it and add --change %s",
-                changed,
-                String.join(",", changed));
-        checkArgument(
+        Map<String, String> expected = new TreeMap<>();
+old.parties().forEach((key, party) -> expected.put(party, hex(key)));
+expected.putAll(changes);
+expected.values().removeIf("none"::equals);
+for (PartyCard card : parties.cards()) {
+checkArgument(hex(card.key()).equals(expected.remove(card.party())), "the card of %s has an unexpected key. A party copies its authority.p12 into the new folder before it makes its card."
+ + " If the key is really new, let that party read it to you, and add --change %s=KEY", card.party(), card.party());
+}
+checkArgument(expected.isEmpty(), "the cards of %s are missing: add them, or --change PARTY=none", expected.keySet());
+checkArgument(
                 cards.threshold.isPresent() || parties.threshold() == old.threshold(),
                 "the old group had the threshold %s: name the new one with --threshold",
                 old.threshold());
     }
 
-    private List<String> ownerKeys() {
+    private static String hex(ClientId key) { return HexFormat.of().formatHex(key.key().toByteArray()); }
+
+private List<String> ownerKeys() {
         return signers.isEmpty() ? List.of(GroupConfig.AUTHORITY) : signers;
     }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.cli.group;
 
+import org.kingcobra.bft.idempotency.IdempotencyService;
+
 import com.google.protobuf.ByteString;
 import java.util.Map;
 import java.util.Optional;
@@ -44,8 +46,8 @@ final class RequestText {
                 .orElseGet(() -> JsonDecoder.undecoded(reply.result()));
     }
 
-    private Optional<ApiSchema.Entry> command(String name) {
-        return schema.entries().stream()
+    /** A request id would hide any other command in its bytes. */
+private Optional<ApiSchema.Entry> command(String name) { return schema.entries().stream().filter(entry -> !entry.service().equals(IdempotencyService.NAME))
                 .filter(entry ->
                         entry.kind() == ApiSchema.Kind.COMMAND && entry.name().equals(name))
                 .findFirst();

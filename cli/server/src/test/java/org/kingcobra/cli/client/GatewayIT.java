@@ -69,12 +69,12 @@ class GatewayIT {
     private static final int WAIT_MILLIS = 120_000;
 
     private static final List<String> SCRIPT = List.of(
-            "REQUEST:1 mint 100 mint",
+            "REQUEST:1 mint 100 authority",
             "REQUEST:2 send 30 alice",
             "REQUEST:2 send 30 alice",
             "REQUEST:3 send 99 bob",
             "REQUEST:4 request 1 5 hello",
-            "REQUEST:5 channel hall C 0 mint",
+            "REQUEST:5 channel hall C 0 authority",
             "REQUEST:6 reading hall 1 2 3",
             "REQUEST:7 fuse hall 1",
             "REQUEST:8 execute x",

@@ -41,9 +41,9 @@ class TextClientTest {
     @Test
     void moneyAndMarket() throws UsageException {
         assertDialogue("""
-                alice mint 5 alice => REFUSED NOT_THE_MINT
-                mint mint 100 alice 10 => OK minted=100 to=alice coins=1-10
-                mint mint 15 alice 10 => INVALID expected an amount that is a multiple of 10, got 15
+                alice mint 5 alice => REFUSED NOT_THE_AUTHORITY
+                authority mint 100 alice 10 => OK minted=100 to=alice coins=1-10
+                authority mint 15 alice 10 => INVALID expected an amount that is a multiple of 10, got 15
                 alice send 30 bob => OK sent=30 to=bob coins=1-3
                 alice send 5 bob => REFUSED NO_EXACT_COINS .*
                 alice send -1 bob => INVALID expected an amount, .*
@@ -55,13 +55,13 @@ class TextClientTest {
                 bob define 1 translation => OK defined=translation
                 bob offer 1 french 20 60 => REFUSED NOT_A_MEMBER join the court with a bond before you sell
                 bob join Bob => REFUSED INSUFFICIENT_FUNDS expected free coins worth 100, found 30
-                mint mint 100 bob 100 => OK .*
-                mint mint 100 mint 100 => OK .*
+                authority mint 100 bob 100 => OK .*
+                authority mint 100 authority 100 => OK .*
                 bob join Bob => OK joined="Bob"
-                mint join Mint => OK .*
+                authority join Mint => OK .*
                 bob offer 1 french 20 60 => OK offered=french price=20
-                mint offer 1 dear 30 60 => OK .*
-                alice offers 1 => OK provider=bob name=french price=20 seconds=60; provider=mint .*
+                authority offer 1 dear 30 60 => OK .*
+                alice offers 1 => OK provider=bob name=french price=20 seconds=60; provider=authority .*
                 alice request 1 10 hello => REFUSED NOT_OFFERED .*
                 alice#1 request 1 50 good  morning => OK request=alice/.* provider=bob price=20
                 alice#1 request 1 50 good  morning => OK request=$R provider=bob price=20
@@ -75,8 +75,8 @@ class TextClientTest {
     @Test
     void disputesAndCitations() throws UsageException {
         assertDialogue("""
-                mint mint 200 bob 100 => OK .*
-                mint mint 100 alice 10 => OK .*
+                authority mint 200 bob 100 => OK .*
+                authority mint 100 alice 10 => OK .*
                 bob join Bob => OK .*
                 bob define 1 translation 3600 => OK defined=translation
                 bob offer 1 french 20 60 => OK .*
@@ -132,14 +132,14 @@ class TextClientTest {
     @Test
     void sensors() throws UsageException {
         assertDialogue("""
-                authority channel hall C 1 alice bob mint => OK sensors=3 tau=1
+                authority channel hall C 1 alice bob authority => OK sensors=3 tau=1
                 alice reading hall 1 -1.5 3 => OK round=1
                 bob reading hall 1 4 2 => INVALID the interval is reversed: give the lower end first
                 bob reading hall 1 2 1e9 => INVALID expected a decimal .*
                 bob#1 reading hall 1 2.0000009 4 => OK round=1
                 bob fuse hall 1 => REFUSED .*
-                mint reading hall 1 8 9 => OK round=1
-                bob fuse hall 1 => OK outcome=FUSED lo=2 hi=3 estimate=2.5 accused=mint
+                authority reading hall 1 8 9 => OK round=1
+                bob fuse hall 1 => OK outcome=FUSED lo=2 hi=3 estimate=2.5 accused=authority
                 alice#2 reading hall 99999 0 1 => NOT_YET ROUND_TOO_FAR_AHEAD
                 bob close hall 2 => REFUSED .*
                 authority close hall 2 => OK closed=2
@@ -159,9 +159,9 @@ class TextClientTest {
     void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
         assertDialogue("""
                 alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
-                mint#a mint 3 alice => OK minted=3 to=alice coins=1-3
-                mint#a mint  3 alice => OK minted=3 to=alice coins=1-3
-                mint#a mint 4 alice => INVALID this id belongs to another command.*
+                authority#a mint 3 alice => OK minted=3 to=alice coins=1-3
+                authority#a mint  3 alice => OK minted=3 to=alice coins=1-3
+                authority#a mint 4 alice => INVALID this id belongs to another command.*
                 alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
                 alice#b send 3 bob => OK sent=3 to=bob coins=1-3
                 alice#b send 3 bob => OK sent=3 to=bob coins=1-3

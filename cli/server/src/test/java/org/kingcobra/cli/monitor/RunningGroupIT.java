@@ -133,7 +133,7 @@ class RunningGroupIT {
         steps.forEach(step -> assertEquals(new CommandRun(0, step.group(2), ""), run(step.group(1))));
         assertEquals(run("client key carol").out(), run("client key carol").out());
         assertEquals(
-                new CommandRun(1, "", "kingcobra: REFUSED NOT_THE_MINT" + System.lineSeparator()),
+                new CommandRun(1, "", "kingcobra: REFUSED NOT_THE_AUTHORITY" + System.lineSeparator()),
                 run("client --as carol mint 1 carol"));
     }
 

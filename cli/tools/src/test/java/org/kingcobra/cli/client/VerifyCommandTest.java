@@ -199,7 +199,7 @@ class VerifyCommandTest {
         assertSays(ExitCode.OK, "Coin 1, move 1: TRANSFERRED to bob in batch", verify(receipt("bob", "trail 1")));
         assertSays(
                 ExitCode.OK,
-                "Double spend: alice signed a payment slip for coin 1 to mint",
+                "Double spend: alice signed a payment slip for coin 1 to authority",
                 verify(client("authority").receipt(new Redeem(slip)).file()));
     }
 

@@ -33,7 +33,8 @@ final class ModelAuthority {
     private final Map<ClientId, String> owners = new TreeMap<>();
     private final Set<ClientId> revoked = new TreeSet<>();
     private final int keysPerPartyMax;
-    private long lastProposal;
+    private final List<String> admissions = new ArrayList<>();
+private long lastProposal;
 
     ModelAuthority(ModelMembers members, int keysPerPartyMax) {
         this.keysPerPartyMax = keysPerPartyMax;
@@ -66,9 +67,9 @@ final class ModelAuthority {
                             && !members.wasOfTheAuthority(client),
                     CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
             require(
-                    Collections.frequency(owners.values(), party) < keysPerPartyMax,
+                    Collections.frequency(admissions, party) < keysPerPartyMax,
                     CoreRefusal.PERMIT_BEYOND_THE_QUOTA);
-            owners.put(client, party);
+            owners.put(client, party); admissions.add(party);
         }
         if (!party.equals(owners.get(client))) {
             return false;
@@ -155,9 +156,7 @@ final class ModelAuthority {
 
     Runnable revoke(ByteString key) {
         require(key.size() == ClientId.BYTES, CoreRefusal.PERMIT_WITHOUT_A_KEY);
-        if (isPermittedByParty(new ClientId(key))) {
-            return () -> revoked.add(new ClientId(key));
-        }
+        if (owners.containsKey(new ClientId(key))) { return () -> { owners.put(new ClientId(key), ""); listed.remove(new ClientId(key)); }; }
         require(listed.contains(new ClientId(key)), CoreRefusal.REVOKED_CLIENT_IS_NOT_LISTED);
         return () -> listed.remove(new ClientId(key));
     }
