@@ -101,7 +101,7 @@ final class RecoveryBugs {
                         "a donor's chunk of a state is not verified",
                         new Edit(
                                 TRANSFER + "Download",
-                                "if (Digest.of(answer.bytes()).equals(expected)) {",
+                                "if (page.digest().equals(expected)) {",
                                 "if (!answer.bytes().isEmpty()) {")),
                 bug(
                         "membership-begins-at-once",
