@@ -1,5 +1,11 @@
 package org.kingcobra.http;
 
+import org.kingcobra.http.internal.GatewayApi;
+import org.kingcobra.bft.internal.runtime.Relay;
+import org.kingcobra.http.internal.TrustFile;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.http.internal.RelayApi;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
@@ -37,7 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A server that turns HTTP requests into calls of typed services (docs/how-to/call-over-http.md). One client signs the
- * requests of all callers. So an address beyond loopback needs TLS and a token.
+ * requests of all callers. So an address beyond loopback needs TLS and a token. With {@link Builder#relay}, each caller
+ * signs for itself instead.
  *
  * <pre>{@code
  * HttpGateway gateway = HttpGateway.builder("127.0.0.1", 7680).start(client);
@@ -68,6 +75,24 @@ public final class HttpGateway implements AutoCloseable {
         return new Builder(host, port);
     }
 
+    /**
+     * The JSON by which the callers of a {@linkplain Builder#relay relay} encode requests and verify answers. It holds the
+     * group's id, history, voters and schema, as this client has verified them. Callers must not get it from their gateway.
+     *
+     * @throws ClientException if the group does not answer
+     * @throws IllegalArgumentException unless the client is one of the library's, on the engine {@code smart}
+     */
+    public static String trustFile(Client client) {
+        Relay group = Relay.of(client);
+        Digest history = group.history();
+        try {
+            ApiSchema schema = Describe.ask(client);
+            return TrustFile.of(client.groupId(), history, group.configuration(), schema);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof ClientException cause ? cause : e;
+        }
+    }
+
     /** The port that the gateway has bound. */
     public int port() {
         return port;
@@ -93,6 +118,7 @@ public final class HttpGateway implements AutoCloseable {
         private Optional<GroupConfig> group = Optional.empty();
         private List<String> services = List.of();
         private boolean servesCommands = true;
+        private boolean isRelay;
         private Consumer<String> log = LoggerFactory.getLogger(HttpGateway.class)::warn;
         private Consumer<ClientException> onClientEnded = reason -> {};
 
@@ -170,6 +196,15 @@ public final class HttpGateway implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Chooses whether the gateway only relays requests that callers have signed (docs/how-to/call-with-your-own-key.md).
+         * Nobody can then act under its key. By default it does not relay.
+         */
+        public Builder relay(boolean onlyRelays) {
+            isRelay = onlyRelays;
+            return this;
+        }
+
         /** Sets the receiver of warnings, which must not block. The default is SLF4J. */
         public Builder log(Consumer<String> warnings) {
             log = warnings;
@@ -185,9 +220,19 @@ public final class HttpGateway implements AutoCloseable {
         /**
          * Checks that strangers cannot call the gateway. {@link #start} does so too, but this needs no client.
          *
-         * @throws IllegalArgumentException if the address is beyond loopback, and TLS or the token is missing
+         * @throws IllegalArgumentException if the address is beyond loopback, and TLS or the token is missing. A relay
+         *     needs only TLS there, and takes neither a token nor a ban on commands
          */
         public Builder checkAccess() {
+            if (isRelay) {
+                checkArgument(token.isEmpty(), "a relay checks each caller's signature, and no token: remove the token");
+                checkArgument(servesCommands, "a relay cannot leave out commands: limit its services instead");
+                checkArgument(
+                        address.getAddress().isLoopbackAddress() || tls.isPresent(),
+                        "anybody on the way to %s could read the calls: listen on 127.0.0.1, or give TLS",
+                        HostAndPort.fromParts(host, address.getPort()));
+                return this;
+            }
             checkArgument(
                     address.getAddress().isLoopbackAddress() || (tls.isPresent() && token.isPresent()),
                     "anybody who reaches %s could use the gateway's key: listen on 127.0.0.1, or give TLS and a token",
@@ -204,15 +249,17 @@ public final class HttpGateway implements AutoCloseable {
         public HttpGateway start(Client client) throws IOException {
             checkAccess();
             checkArgument(
-                    group.isEmpty() || !group.get().chain().newest().isAuthorityKey(client.id()),
+                    isRelay || group.isEmpty() || !group.get().chain().newest().isAuthorityKey(client.id()),
                     "every HTTP caller would act as the authority: give the gateway another key");
             List<String> named = services;
             boolean commands = servesCommands;
             Predicate<ApiSchema.Entry> isServed = entry -> (commands || entry.kind() != ApiSchema.Kind.COMMAND)
                     && (named.isEmpty() || named.contains(entry.service()));
             Map<String, ClientId> names = group.isPresent() ? group.get().clients() : Map.of();
-            HttpListener listener = new HttpListener(
-                    new HttpApi(client, names, isServed, token, onClientEnded), address, tls, LIMITS, log);
+            GatewayApi api = isRelay
+                    ? new RelayApi(client, named, onClientEnded)
+                    : new HttpApi(client, names, isServed, token, onClientEnded);
+            HttpListener listener = new HttpListener(api, address, tls, LIMITS, log);
             if (!named.isEmpty()) {
                 Consumer<String> warnings = log;
                 Thread check = new Thread(() -> warnOfUnknown(named, client, warnings), "kingcobra-http-services");

@@ -67,7 +67,7 @@ import org.kingcobra.bft.schema.ApiSchema.Kind;
  * Turns HTTP requests into calls of typed services, under one key (docs/how-to/call-over-http.md). Every method may block,
  * and is safe to call from any thread.
  */
-public final class HttpApi {
+public final class HttpApi extends GatewayApi {
     static final String JSON = "application/json";
     static final String RECEIPT = "application/cbor";
     static final String EVENT_STREAM = "text/event-stream";
@@ -78,7 +78,7 @@ public final class HttpApi {
     static final String TYPES = "types";
 
     /** A new version of a service is served this much later. */
-    private static final Duration SCHEMA_LIFETIME = Duration.ofSeconds(1);
+    static final Duration SCHEMA_LIFETIME = Duration.ofSeconds(1);
 
     private static final int PARAMETERS_MAX = 1_024;
 
@@ -139,12 +139,17 @@ public final class HttpApi {
                 .build(CacheLoader.from(() -> new HttpRoutes(Describe.ask(client), served)));
     }
 
-    /** The probes of this API's client. */
+    @Override
+    boolean isPublic() {
+        return false;
+    }
+
+    @Override
     GatewayHealth newHealth() {
         return new GatewayHealth(client);
     }
 
-    /** Checks the sender. It needs only the headers, so a stranger's body is never read. */
+    @Override
     void authorize(HttpHeaders headers) throws HttpProblem {
         if (token.isEmpty()) {
             // A web page can point a name of its own at this machine, but the browser then sends that name.
@@ -181,7 +186,7 @@ public final class HttpApi {
                 : !List.of("none", "same-origin").contains(site);
     }
 
-    /** Answers a request that {@link #authorize} has accepted. */
+    @Override
     void handle(HttpRequest request, ByteString body, Exchange exchange) {
         try {
             route(request, body, exchange);

@@ -66,6 +66,9 @@ import org.kingcobra.bft.Client;
 public final class HttpListener implements AutoCloseable {
     static final int BODY_BYTES_MAX = 256 << 10;
 
+    /** Each connection of a public API may hold a body, not only each call. */
+    private static final int PUBLIC_BODY_BYTES_MAX = 64 << 10;
+
     /** A stream whose reader falls this far behind is closed. */
     private static final int UNREAD_BYTES_MAX = 4 << 20;
 
@@ -97,7 +100,7 @@ public final class HttpListener implements AutoCloseable {
         STREAM
     }
 
-    private final HttpApi api;
+    private final GatewayApi api;
     private final GatewayHealth health;
     private final Limits limits;
     private final Consumer<String> log;
@@ -115,7 +118,7 @@ public final class HttpListener implements AutoCloseable {
     private final Set<Connection> connections = new LinkedHashSet<>();
 
     public HttpListener(
-            HttpApi api, InetSocketAddress address, Optional<SslContext> tls, Limits limits, Consumer<String> log)
+            GatewayApi api, InetSocketAddress address, Optional<SslContext> tls, Limits limits, Consumer<String> log)
             throws IOException {
         this.api = api;
         this.health = api.newHealth();
@@ -289,8 +292,10 @@ public final class HttpListener implements AutoCloseable {
                 use = Use.PROBE;
             } else {
                 api.authorize(head.headers());
-                use = ServerSentEvents.isStream(head.method(), path) ? Use.STREAM : Use.CALL;
-                requireRoom(use);
+                if (!api.isPublic()) {
+                    use = ServerSentEvents.isStream(head.method(), path) ? Use.STREAM : Use.CALL;
+                    requireRoom(use);
+                }
             }
         }
 
@@ -315,7 +320,7 @@ public final class HttpListener implements AutoCloseable {
         }
 
         private void requireSize(long bytes) throws HttpProblem {
-            int most = use == Use.PROBE ? 0 : BODY_BYTES_MAX;
+            int most = use == Use.PROBE ? 0 : api.isPublic() ? PUBLIC_BODY_BYTES_MAX : BODY_BYTES_MAX;
             if (bytes > most) {
                 throw new HttpProblem(
                         HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
@@ -328,6 +333,9 @@ public final class HttpListener implements AutoCloseable {
             if (calls.isShutdown()) {
                 throw new HttpProblem(
                         HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", "The gateway stops. Try again.");
+            } else if (use == Use.IDLE) {
+                use = Use.CALL;
+                requireRoom(use);
             }
             setTimer(null);
             CompletableFuture<Void> answering = use == Use.PROBE
@@ -365,6 +373,10 @@ public final class HttpListener implements AutoCloseable {
 
         /** The next request is read once the response has left, so a caller that does not read holds one response. */
         private void write(FullHttpResponse response) {
+            if (api.isPublic()) {
+                use = Use.IDLE;
+                response.headers().set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, "*");
+            }
             isClosing |= request == null || !HttpUtil.isKeepAlive(request);
             HttpUtil.setKeepAlive(
                     response.headers(), request == null ? HttpVersion.HTTP_1_1 : request.protocolVersion(), !isClosing);

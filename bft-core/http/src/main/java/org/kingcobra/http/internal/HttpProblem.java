@@ -12,7 +12,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 
 /** An HTTP request that ends without an answer of its service. It is sent as the problem details of RFC 9457. */
-final class HttpProblem extends Exception {
+public final class HttpProblem extends Exception {
     static final String MEDIA_TYPE = "application/problem+json";
 
     /** The field that says whether the group has recorded a refusal under the request's id. */
@@ -39,7 +39,7 @@ final class HttpProblem extends Exception {
     }
 
     /** The problem of a reply that is not done. */
-    static HttpProblem of(Reply reply) {
+    public static HttpProblem of(Reply reply) {
         return of(reply, ImmutableMap.of());
     }
 
@@ -57,7 +57,11 @@ final class HttpProblem extends Exception {
             return HttpResponseStatus.UNPROCESSABLE_ENTITY;
         } else if (reply.is(IdempotencyStatus.NO_ROOM_FOR_IDS) || reply.is(CoreStatus.INDEX_NOT_READY)) {
             return HttpResponseStatus.SERVICE_UNAVAILABLE;
-        } else if (reply.is(CoreStatus.CLIENT_NOT_PERMITTED)) {
+        } else if (reply.is(CoreStatus.APPROVAL_RECORDED)) {
+            return HttpResponseStatus.ACCEPTED;
+        } else if (reply.is(CoreStatus.CLIENT_NOT_PERMITTED)
+                || reply.is(CoreStatus.NOT_A_READER)
+                || reply.is(CoreStatus.NOT_THE_AUTHORITY)) {
             return HttpResponseStatus.FORBIDDEN;
         } else if (reply.is(CoreStatus.MALFORMED_COMMAND)) {
             return HttpResponseStatus.BAD_REQUEST;
@@ -69,7 +73,11 @@ final class HttpProblem extends Exception {
                 : HttpResponseStatus.CONFLICT;
     }
 
-    ByteString json() {
+    public int status() {
+        return status;
+    }
+
+    public ByteString json() {
         return JsonText.of(ImmutableMap.<String, Object>builder()
                 .put("type", "about:blank")
                 .put("title", HttpResponseStatus.valueOf(status).reasonPhrase())

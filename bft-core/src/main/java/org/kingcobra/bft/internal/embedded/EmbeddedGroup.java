@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.embedded;
 
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
@@ -212,6 +213,13 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
                 read.minimum(),
                 read.query(),
                 answer -> replica.replies().notice(client, new Notice.ReadReply(read.number(), answer)))));
+    }
+
+    @Override
+    public void offer(GroupClient relay, int replica, LinkRelayOffer offer) {
+        if (isLinked(replica)) {
+            replicas().get(replica).receive(new Inbox.Input.Offer(relay.instance(), offer));
+        }
     }
 
     /** Several replicas may hold proof of the same fault. The first one counts. */

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
+import org.kingcobra.bft.model.ClientInstance;
+
 import static org.kingcobra.bft.model.Invariants.check;
 import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
@@ -517,6 +519,11 @@ public final class BatchExecutor {
     /** Whether the envelope is spent: each of its operations was executed or has expired. */
     public boolean isSpent(Envelope envelope) {
         return env.state.clients.isSpent(envelope);
+    }
+
+    /** Whether an instance's operation was executed or has expired. */
+    public boolean isSpent(ClientInstance sender, long operation) {
+        return env.state.clients.isSpent(sender, operation);
     }
 
     /**

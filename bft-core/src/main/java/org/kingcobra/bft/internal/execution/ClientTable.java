@@ -324,6 +324,10 @@ final class ClientTable implements ReplicatedCollection {
         return window(envelope.sender()).isSpent(envelope.firstOperation(), envelope.end());
     }
 
+    boolean isSpent(ClientInstance sender, long operation) {
+        return window(sender).isSpent(operation, operation + 1);
+    }
+
     /** Whether the envelope is spent and its instance has no window. */
     boolean hasExpiredWithoutWindow(Envelope envelope) {
         return !windows.containsKey(envelope.sender()) && isSpent(envelope);

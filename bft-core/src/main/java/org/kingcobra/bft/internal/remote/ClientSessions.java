@@ -1,5 +1,9 @@
 package org.kingcobra.bft.internal.remote;
 
+import org.kingcobra.bft.model.Digest;
+
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
@@ -55,6 +59,11 @@ final class ClientSessions {
         @Override
         public void receive(int replica, SignedReply reply) {
             out.accept(FrameKind.REPLY, reply.toByteString());
+        }
+
+        @Override
+        public void relayed(int replica, LinkRelayReply reply) {
+            out.accept(FrameKind.RELAY_REPLY, reply.toByteString());
         }
 
         @Override
@@ -242,6 +251,8 @@ final class ClientSessions {
         switch (kind) {
             case HEARTBEAT -> session.configuration = Math.max(session.configuration, LinkCodec.number(payload));
             case REQUEST -> request(session, payload);
+            case RELAY_OFFER -> offer(session, Wire.parse(LinkRelayOffer.getDefaultInstance(), payload));
+            case RELAY -> relay(session, payload);
             case READ -> read(session, Wire.parse(LinkRead.getDefaultInstance(), payload));
             case SUBSCRIBE ->
                 subscribe(
@@ -255,12 +266,30 @@ final class ClientSessions {
         }
     }
 
-    /** A connection carries the envelopes of its own key only. So the policy and a ban reach the key that pays for them. */
+    /** A REQUEST holds an envelope of the connection's own key. So the policy and a ban reach the key that pays for them. */
     private void request(Session session, ByteString envelope) {
         if (EnvelopeCheck.names(envelope, session.connection.key())) {
             replica.receive(new Input.Request(Inbox.CLIENTS, envelope, session));
         } else {
             session.ban("it sent a request that is no envelope of its own key");
+        }
+    }
+
+    private void offer(Session session, LinkRelayOffer offer) throws InvalidProtocolBufferException {
+        if (offer.getDigest().size() != Digest.BYTES
+                || offer.getClient().size() != ClientId.BYTES
+                || offer.getOperation() < 1) {
+            throw new InvalidProtocolBufferException("expected an offer with a digest, a key and an operation");
+        }
+        replica.receive(new Input.Offer(instanceOf(session.connection), offer));
+    }
+
+    /** A forgery bans the relay, which must have checked the signature. A batch may overtake an envelope, and end its offer. */
+    private void relay(Session session, ByteString envelope) {
+        if (replica.replies().expects(instanceOf(session.connection), envelope)) {
+            replica.receive(new Input.Request(Inbox.CLIENTS, envelope, session));
+        } else {
+            replica.budgets().charge(session.connection.key(), envelope.size(), 0, RunningReplica.nowMicros());
         }
     }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
@@ -169,6 +171,8 @@ abstract class RemoteGroup extends ClientRuntime {
                 case SPENT -> receiver.notice(replicaId, LinkCodec.spent(receiver.instance(), payload));
                 case LEADER -> receiver.notice(replicaId, LinkCodec.leader(payload));
                 case READ_REPLY -> receiver.notice(replicaId, LinkCodec.readReply(payload));
+                case RELAY_REPLY ->
+                    receiver.relayed(replicaId, Wire.parse(LinkRelayReply.getDefaultInstance(), payload));
                 case EVENT -> {
                     LinkEvent event = Wire.parse(LinkEvent.getDefaultInstance(), payload);
                     topics.getOrDefault(event.getTopic(), Set.of())
@@ -241,6 +245,16 @@ abstract class RemoteGroup extends ClientRuntime {
     @Override
     public void read(GroupClient reader, ClientEffect.SendRead<?> read) {
         send(read.replica(), FrameKind.READ, LinkCodec.encode(read));
+    }
+
+    @Override
+    public void offer(GroupClient relay, int replica, LinkRelayOffer offer) {
+        send(replica, FrameKind.RELAY_OFFER, offer.toByteString());
+    }
+
+    @Override
+    public void relayTo(int replica, ByteString envelope) {
+        send(replica, FrameKind.RELAY, envelope);
     }
 
     @Override

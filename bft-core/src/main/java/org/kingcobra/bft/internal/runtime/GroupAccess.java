@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +61,16 @@ public interface GroupAccess {
     /** Hands an unordered read to one replica; does not wait. */
     void read(GroupClient client, ClientEffect.SendRead<?> read);
 
+    /** Offers another key's envelope to one replica; does not wait. Only an engine that reads unordered takes offers. */
+    default void offer(GroupClient relay, int replica, LinkRelayOffer offer) {
+        throw new UnsupportedOperationException("this engine relays no envelopes");
+    }
+
+    /** Hands another key's envelope to a replica that has found its offer open; does not wait. */
+    default void relayTo(int replica, ByteString envelope) {
+        submitTo(replica, envelope);
+    }
+
     SignatureCheck signatures();
 
     /** The executor on which clients process the replicas' messages. */
@@ -103,6 +115,9 @@ public interface GroupAccess {
 
         /** Only clients get notices; subscriptions do not. */
         default void notice(int replica, Notice notice) {}
+
+        /** A verdict or an answer for an envelope that this client has offered to relay. */
+        default void relayed(int replica, LinkRelayReply reply) {}
 
         /** The link to a replica is new, so earlier messages in both directions may be lost. */
         default void linked(int replica) {}

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import static org.kingcobra.bft.internal.runtime.Workers.nowMicros;
 
 import com.google.common.collect.ImmutableList;
@@ -64,7 +65,7 @@ import org.kingcobra.bft.verify.ProofFile;
  * The client of any group: {@link ClientCore} with threads, a clock and futures. One lock guards the core, and effects are
  * performed outside it.
  */
-public final class GroupClient implements Client, ReplySink {
+public final class GroupClient implements Client, ReplySink, Relay.Source {
     private static final long READ_TRY_MICROS = 125_000;
     /** A replica whose answer was lost cannot sign that batch again. A query can be ordered again instead. */
     private static final int QUERY_RECEIPT_TRIES = 3;
@@ -82,6 +83,7 @@ public final class GroupClient implements Client, ReplySink {
 
     private final ClientCore<Awaited> core;
     private final FaultLog faults;
+    private final Relay relay;
     private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
     /** Operations that wait for the first connection, oldest first. */
     private final Map<Awaited, Unsent> unsent = new LinkedHashMap<>();
@@ -136,6 +138,7 @@ public final class GroupClient implements Client, ReplySink {
         this.faults = new FaultLog(identity.id(), group, this::accuse);
         this.core = new ClientCore<>(new Io(), settings(), identity, numbering.instance(), numbering.firstNumber());
         this.mailbox = MoreExecutors.newSequentialExecutor(group.workers());
+        this.relay = new Relay(group, this, new Io(), options);
     }
 
     /** A replica's own commands go to all, so that replicas keep comparing each other's answers. */
@@ -576,6 +579,21 @@ public final class GroupClient implements Client, ReplySink {
         deliver(
                 () -> core.receive(replica, notice, nowMicros()),
                 notice instanceof Notice.Leader ? 1 : 1 + INLINE_BYTES_MAX);
+    }
+
+    @Override
+    public void relayed(int replica, LinkRelayReply reply) {
+        relay.receive(replica, reply);
+    }
+
+    @Override
+    public Relay relay() {
+        return relay;
+    }
+
+    /** Throws the reason if the client has ended. */
+    void requireOpen() {
+        act(this::checkOpen);
     }
 
     @Override

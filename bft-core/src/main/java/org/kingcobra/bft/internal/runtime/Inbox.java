@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.kingcobra.bft.model.ClientInstance;
+
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
@@ -56,6 +59,14 @@ public final class Inbox {
             /** From a client in this process. */
             public Request(ByteString bytes) {
                 this(CLIENTS, bytes, Sender.LOCAL);
+            }
+        }
+
+        /** A client's offer to relay an envelope. */
+        record Offer(ClientInstance relay, LinkRelayOffer offer) implements Input {
+            @Override
+            public int from() {
+                return CLIENTS;
             }
         }
 
@@ -157,6 +168,8 @@ public final class Inbox {
             return OVERHEAD_BYTES + (long) frame.bytes().size();
         } else if (input instanceof Input.Request request) {
             return OVERHEAD_BYTES + (long) request.bytes().size();
+        } else if (input instanceof Input.Offer) {
+            return 3L * OVERHEAD_BYTES;
         }
         return input instanceof Input.Query ? OVERHEAD_BYTES + Limits.UNORDERED_QUERY_BYTES_MAX : 0;
     }

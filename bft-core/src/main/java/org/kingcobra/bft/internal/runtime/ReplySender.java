@@ -1,5 +1,11 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.kingcobra.bft.internal.replica.RelayOffers;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import java.util.List;
+
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,11 +45,15 @@ public final class ReplySender implements ReplyRouter.Out {
     private final Map<ClientInstance, ReplySink> clients = new ConcurrentHashMap<>();
     private final Map<String, Set<GroupAccess.EventSink>> subscribers = new ConcurrentHashMap<>();
 
+    private final RelayOffers offers = new RelayOffers();
     private volatile Configuration configuration;
     private volatile Digest history;
 
     /** Whether a client may read a topic after the batch that is being answered. For the replica's thread alone. */
     private BiPredicate<ClientId, String> readers = (client, topic) -> false;
+
+    /** The envelopes that stay pending after that batch; absent between two batches. For the replica's thread alone. */
+    private Optional<List<Digest>> putOff = Optional.empty();
 
     public ReplySender(Self member, Links links) {
         this.configuration = Configuration.first(member.genesis().replicas());
@@ -91,12 +101,19 @@ public final class ReplySender implements ReplyRouter.Out {
                 new HashMap<>(); // A key may have many instances, and a topic many events.
         readers = (client, topic) ->
                 asked.computeIfAbsent(Map.entry(client, topic), unused -> mayRead.test(client, topic));
+        putOff = Optional.of(execution.waitingOn());
         router.onExecuted(batch, execution, SignedReplies.attestation(genesis, history, replica, execution));
+        putOff = Optional.empty();
     }
 
     @Override
     public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
         answer.client().map(clients::get).ifPresent(sink -> send(sink, reply.get()));
+        // The router repeats kept answers of envelopes that went to the leader alone. No relay may get an old answer.
+        for (ClientInstance relay : putOff.map(pending -> offers.take(answer, pending)).orElse(List.of())) {
+            LinkRelayReply.Builder relayed = LinkRelayReply.newBuilder().setDigest(answer.request());
+            links.answer(replica, reply.get(), received -> toRelay(relay, relayed.setAnswer(received)));
+        }
         answer.topic()
                 .ifPresent(topic -> subscribers.getOrDefault(topic, Set.of()).stream()
                         .filter(sink -> readers.test(sink.reader(), topic))
@@ -106,6 +123,24 @@ public final class ReplySender implements ReplyRouter.Out {
     @Override
     public void hint(ClientInstance client, LeaderHint hint) {
         Optional.ofNullable(clients.get(client)).ifPresent(sink -> notice(sink, new Notice.Leader(hint)));
+    }
+
+    /** On an offer to relay an envelope: send the verdict, and keep an open offer. Called on the replica's thread. */
+    void offered(ClientInstance relay, LinkRelayOffer offer, BatchExecutor state) {
+        LinkRelayReply.Verdict verdict = RelayOffers.judge(offer, state);
+        if (verdict == LinkRelayReply.Verdict.OPEN) {
+            offers.add(relay, offer);
+        }
+        toRelay(relay, LinkRelayReply.newBuilder().setDigest(offer.getDigest()).setVerdict(verdict));
+    }
+
+    /** Whether this client may send another key's envelope. */
+    public boolean expects(ClientInstance relay, ByteString envelope) {
+        return offers.expects(relay, envelope);
+    }
+
+    private void toRelay(ClientInstance relay, LinkRelayReply.Builder reply) {
+        Optional.ofNullable(clients.get(relay)).ifPresent(sink -> sink.relayed(replica, reply.build()));
     }
 
     /** Answers BUSY for each envelope that has found no room, or has lost it. */

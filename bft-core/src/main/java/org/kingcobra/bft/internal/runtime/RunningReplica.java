@@ -722,6 +722,8 @@ public final class RunningReplica implements ReplicaHandle {
                         .ifPresent(key -> budgets.charge(key, frame.bytes().size(), signatures, nowMicros()));
             } else if (input instanceof Input.Query query) {
                 node.read(query.request(), nowMicros());
+            } else if (input instanceof Input.Offer offered) {
+                replies.offered(offered.relay(), offered.offer(), node.host());
             } else if (input instanceof Input.Link link) {
                 node.linked(link.from(), nowMicros());
             } else if (input instanceof Input.Unlink link) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         name = "gateway",
         description = {
             "Takes requests as HTTP and JSON, as lines from TCP, or from a broker's queue.",
-            "The key of --as signs the requests of all senders."
+            "The key of --as signs the requests of all senders, unless they sign their own: see --relay."
         },
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -100,13 +100,16 @@ public final class GatewayCommand implements Callable<Integer> {
             checkArgument(
                     allow.isEmpty() || !http.servesAll(),
                     "--allow does not limit HTTP: name its services with --http-services");
+            checkArgument(
+                    !http.isRelay() || (listen == null && broker == null && allow.isEmpty()),
+                    "a relay signs for nobody: start another gateway for --listen, --broker and --allow");
             web = http.check(System.getenv());
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
         }
         return connection.connected(allowed, this::waitForGroup, client -> {
             log((connection.signer == null ? "a temporary key" : "the key of " + connection.signer)
-                    + " signs for every sender"
+                    + (http.isRelay() ? " connects to the group, and signs for no sender" : " signs for every sender")
                     + (address.isPresent() || connector.isPresent() ? ": " + Verb.words(allowed) : ""));
             try (LineServer server = address.isPresent() ? serve(client, address.get()) : null;
                     HttpGateway listener = web.isPresent() ? serve(client, web.get()) : null;
@@ -192,11 +195,11 @@ public final class GatewayCommand implements Callable<Integer> {
     private HttpGateway serve(TextClient client, HttpGateway.Builder web) throws UsageException {
         try {
             HttpGateway gateway = web.group(connection.config())
-                    .commands(connection.signer != null)
+                    .commands(connection.signer != null || http.isRelay())
                     .log(this::log)
                     .onClientEnded(client.ended()::complete)
                     .start(client.client());
-            announce("gateway serves " + gateway.url() + "/openapi.json");
+            announce("gateway serves " + gateway.url() + (http.isRelay() ? "/relay" : "/openapi.json"));
             return gateway;
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage() + " with --as");

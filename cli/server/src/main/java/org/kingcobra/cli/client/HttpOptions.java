@@ -33,6 +33,11 @@ final class HttpOptions {
             description = "the services that HTTP reaches; default: all")
     private List<String> services = new ArrayList<>();
 
+    @Option(
+            names = "--relay",
+            description = "with --http: only relay requests that callers have signed with their own keys; needs no token")
+    private boolean isRelay;
+
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "the certificate chain for HTTPS, as PEM")
     private @Nullable Path certificate;
 
@@ -47,6 +52,10 @@ final class HttpOptions {
         return isWanted() && services.isEmpty();
     }
 
+    boolean isRelay() {
+        return isRelay;
+    }
+
     boolean isWanted() {
         return listen != null;
     }
@@ -54,6 +63,7 @@ final class HttpOptions {
     /** Checks the options before anything starts. It is empty without {@code --http}. */
     Optional<HttpGateway.Builder> check(Map<String, String> environment) {
         if (listen == null) {
+            checkArgument(!isRelay, "expected --http with --relay");
             checkArgument(
                     services.isEmpty() && certificate == null && key == null,
                     "expected --http with --http-services, --tls-cert or --tls-key");
@@ -62,7 +72,7 @@ final class HttpOptions {
         checkArgument((certificate == null) == (key == null), "expected --tls-cert and --tls-key together");
         Address address = Address.parse(listen);
         HttpGateway.Builder gateway =
-                HttpGateway.builder(address.host(), address.port()).services(services);
+                HttpGateway.builder(address.host(), address.port()).services(services).relay(isRelay);
         if (certificate != null && key != null) {
             gateway.tls(certificate, key);
         }
@@ -74,7 +84,8 @@ final class HttpOptions {
         try {
             return Optional.of(gateway.checkAccess());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage() + " with --tls-cert, --tls-key and " + TOKEN, e);
+            throw new IllegalArgumentException(
+                    e.getMessage() + (isRelay ? ". See" : " with") + " --tls-cert, --tls-key and " + TOKEN, e);
         }
     }
 }

@@ -1,0 +1,23 @@
+package org.kingcobra.http.internal;
+
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpHeaders;
+
+import io.netty.handler.codec.http.HttpRequest;
+
+/** The requests that an {@link HttpListener} serves. Every method is safe to call from any thread. */
+public abstract class GatewayApi {
+    GatewayApi() {}
+
+    /** The probes of this API's client. */
+    abstract GatewayHealth newHealth();
+
+    /** Whether it serves strangers and web pages. A request then counts as a call only while it is being handled. */
+    abstract boolean isPublic();
+
+    /** Checks the sender. It needs only the headers, so a refused body is never read. */
+    abstract void authorize(HttpHeaders headers) throws HttpProblem;
+
+    /** Answers a request that {@link #authorize} has accepted. It may block. */
+    abstract void handle(HttpRequest request, ByteString body, HttpApi.Exchange exchange);
+}

@@ -1,0 +1,207 @@
+package org.kingcobra.http.internal;
+
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import org.kingcobra.bft.GroupStoppedException;
+import com.google.common.base.Throwables;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import org.kingcobra.bft.model.Decoded;
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.InvalidProtocolBufferException;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.NamedRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpMethod;
+import com.google.common.cache.CacheLoader;
+import java.util.List;
+import org.kingcobra.bft.Describe;
+import io.netty.handler.codec.http.HttpHeaders;
+import org.kingcobra.bft.CoreStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.Client;
+import com.google.common.cache.LoadingCache;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.internal.runtime.Relay;
+import java.util.function.Consumer;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import java.util.Map;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import io.netty.handler.codec.http.HttpRequest;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+
+/**
+ * Relays envelopes that callers have signed, and returns their receipts (docs/how-to/call-with-your-own-key.md). It signs
+ * nothing for a caller, so it needs no token and serves any web page.
+ */
+public final class RelayApi extends GatewayApi {
+    private static final String PATH = "/relay";
+    private static final int PREFLIGHT_SECONDS = 7_200;
+
+    private final Client client;
+    private final Relay relay;
+    private final List<String> services;
+    private final Consumer<ClientException> onEnded;
+
+    /** It has one key. */
+    private final LoadingCache<Boolean, ApiSchema> schema;
+
+    /**
+     * An API on the links of this client.
+     *
+     * @param services the typed services that it reaches; all if there is none
+     * @param onEnded is called when a request finds that the client has ended for good
+     */
+    public RelayApi(Client client, List<String> services, Consumer<ClientException> onEnded) {
+        this.client = client;
+        this.relay = Relay.of(client);
+        this.services = services;
+        this.onEnded = onEnded;
+        this.schema = CacheBuilder.newBuilder()
+                .expireAfterWrite(HttpApi.SCHEMA_LIFETIME)
+                .build(CacheLoader.from(() -> Describe.ask(client)));
+    }
+
+    @Override
+    GatewayHealth newHealth() {
+        return new GatewayHealth(client);
+    }
+
+    @Override
+    boolean isPublic() {
+        return true;
+    }
+
+    /** The signature in the body is the only login. */
+    @Override
+    void authorize(HttpHeaders headers) {}
+
+    @Override
+    void handle(HttpRequest request, ByteString body, HttpApi.Exchange exchange) {
+        try {
+            exchange.respond(route(request, body));
+        } catch (HttpProblem problem) {
+            exchange.respond(problem.response());
+        } catch (ClientException | UncheckedExecutionException e) {
+            Throwable cause = Throwables.getRootCause(e);
+            if (cause instanceof GroupStoppedException || cause instanceof GroupClosedException) {
+                onEnded.accept((ClientException) cause);
+            }
+            String detail = "The group is down or busy, or this key has " + Relay.ENVELOPES_PER_KEY_MAX
+                    + " calls under way. Try again.";
+            exchange.respond(new HttpProblem(HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", detail).response());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            exchange.respond(unknown().response());
+        }
+    }
+
+    private FullHttpResponse route(HttpRequest request, ByteString body) throws HttpProblem, InterruptedException {
+        HttpMethod method = request.method();
+        if (!new QueryStringDecoder(request.uri()).path().equals(PATH)) {
+            throw new HttpProblem(
+                    HttpResponseStatus.NOT_FOUND,
+                    "UNKNOWN_PATH",
+                    "This gateway only relays signed envelopes. Post them to " + PATH + ".");
+        } else if (method.equals(HttpMethod.POST)) {
+            return HttpApi.response(HttpResponseStatus.OK, HttpApi.RECEIPT, receipt(accepted(body)));
+        } else if (method.equals(HttpMethod.GET)) {
+            ByteString json = JsonText.of(Map.of("operation", Long.toString(relay.freshOperation())));
+            return HttpApi.response(HttpResponseStatus.OK, HttpApi.JSON, json);
+        }
+        FullHttpResponse response = method.equals(HttpMethod.OPTIONS)
+                ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT)
+                : new HttpProblem(
+                                HttpResponseStatus.METHOD_NOT_ALLOWED,
+                                "WRONG_METHOD",
+                                "The method is wrong. Use GET or POST.")
+                        .response();
+        response.headers()
+                .set(HttpHeaderNames.ALLOW, "GET, POST, OPTIONS")
+                .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, HttpHeaderNames.CONTENT_TYPE)
+                .setInt(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS);
+        return response;
+    }
+
+    private Envelope accepted(ByteString body) throws HttpProblem {
+        Decoded<Envelope> checked = relay.check(body);
+        if (checked instanceof Decoded.Invalid<Envelope> invalid) {
+            throw new HttpProblem(HttpResponseStatus.BAD_REQUEST, "INVALID_ENVELOPE", invalid.reason());
+        }
+        Envelope envelope = checked.toOptional().orElseThrow();
+        if (!isServed(envelope.operations().get(0))) {
+            throw new HttpProblem(
+                    HttpResponseStatus.FORBIDDEN,
+                    "NOT_SERVED",
+                    "This gateway does not relay the operation. Send a request of "
+                            + (services.isEmpty() ? "a typed service" : "one of " + services) + ".");
+        }
+        return envelope;
+    }
+
+    /** Of the group's own commands it passes an ordered read, and the one whose receipt tells a caller the agreed time. */
+    private boolean isServed(RequestedOperation operation) {
+        if (operation.service() != CoreCommands.TAG) {
+            return NamedRequest.decode(operation.payload(), ExecuteOnce.class)
+                    .filter(unused -> operation.service() == NamedRequest.TAG)
+                    .map(once -> isServed(once.service(), once.payload()))
+                    .orElseGet(() -> isServed(operation.service(), operation.payload()));
+        }
+        try {
+            HostCommand command = Wire.parse(HostCommand.getDefaultInstance(), operation.payload());
+            return command.hasSeating()
+                    || isServed(command.getRead().getService(), command.getRead().getQuery());
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+    }
+
+    private boolean isServed(int tag, ByteString payload) {
+        return tag == NamedRequest.TAG
+                && NamedRequest.decode(payload)
+                        .filter(request -> services.isEmpty() || isListed(request.name()))
+                        .isPresent();
+    }
+
+    /** A request of the idempotency service holds any other, so it never passes by its own name. */
+    private boolean isListed(String name) {
+        return services.stream().map(ReadEvents::nameFor).anyMatch(name::equals)
+                || schema.getUnchecked(true).entries().stream()
+                        .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT && entry.name().equals(name))
+                        .map(ApiSchema.Entry::service)
+                        .anyMatch(service -> services.contains(service) && !service.equals(IdempotencyService.NAME));
+    }
+
+    private ByteString receipt(Envelope envelope) throws HttpProblem, InterruptedException {
+        try {
+            return relay.send(envelope).orElseThrow(RelayApi::unknown);
+        } catch (Relay.DeclinedException e) {
+            throw e.verdict() == LinkRelayReply.Verdict.NOT_PERMITTED
+                    ? new HttpProblem(
+                            HttpResponseStatus.FORBIDDEN,
+                            CoreStatus.CLIENT_NOT_PERMITTED.name(),
+                            "The group does not serve this key. Ask your party for a permit.")
+                    : new HttpProblem(
+                            HttpResponseStatus.CONFLICT,
+                            e.verdict().name(),
+                            "The group cannot take this operation number. Draw a new instance, and GET " + PATH + ".");
+        }
+    }
+
+    private static HttpProblem unknown() {
+        return new HttpProblem(
+                HttpResponseStatus.GATEWAY_TIMEOUT,
+                "OUTCOME_UNKNOWN",
+                "No quorum has signed an answer in time. Repeat the request in a new envelope, under the same id.");
+    }
+}

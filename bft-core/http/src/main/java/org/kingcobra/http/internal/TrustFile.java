@@ -1,0 +1,68 @@
+package org.kingcobra.http.internal;
+
+import com.google.common.collect.Maps;
+import org.kingcobra.bft.CoreStatus;
+import java.util.HexFormat;
+import java.util.Arrays;
+import java.util.TreeMap;
+import com.google.protobuf.ByteString;
+import java.util.Map;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.ApiSchema;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+
+import org.kingcobra.bft.membership.Configuration;
+
+/** All that a caller must know from another source than its gateway, as JSON (docs/reference/relay.md). */
+public final class TrustFile {
+    private TrustFile() {}
+
+    public static String of(Digest group, Digest history, Configuration configuration, ApiSchema schema) {
+        Map<Integer, String> voters = Maps.toMap(
+                configuration.voters(),
+                voter -> hex(configuration.key(voter).orElseThrow().key()));
+        Map<Integer, String> statuses = new TreeMap<>();
+        Arrays.stream(CoreStatus.values()).forEach(status -> statuses.put(status.code(), status.name()));
+        return JsonText.of(ImmutableMap.of(
+                        "format", "kingcobra trust 1",
+                        "group", hex(group.bytes()),
+                        "history", hex(history.bytes()),
+                        "configuration", ImmutableMap.of("number", configuration.number(), "voters", voters),
+                        "statuses", statuses,
+                        "entries", Lists.transform(schema.entries(), TrustFile::entry),
+                        "types", Lists.transform(schema.types(), TrustFile::type)))
+                .toStringUtf8();
+    }
+
+    private static Map<String, Object> entry(ApiSchema.Entry entry) {
+        return ImmutableMap.of(
+                "service", entry.service(),
+                "kind", entry.kind().name(),
+                "name", entry.name(),
+                "type", entry.type(),
+                "answer", entry.answer().orElse(-1),
+                "typeHashes", hex(entry.typeHashes()),
+                "answerHashes", hex(entry.answerHashes()));
+    }
+
+    private static Map<String, Object> type(ApiSchema.DataType type) {
+        return ImmutableMap.of(
+                "form", type.form().name(),
+                "name", type.name(),
+                "members", Lists.transform(type.members(), TrustFile::member));
+    }
+
+    private static Map<String, Object> member(ApiSchema.Member member) {
+        return ImmutableMap.of(
+                "name", member.name(),
+                "number", member.number(),
+                "label", member.label().name(),
+                "type", member.type(),
+                "since", member.since());
+    }
+
+    private static String hex(ByteString bytes) {
+        return HexFormat.of().formatHex(bytes.toByteArray());
+    }
+}

@@ -1,0 +1,211 @@
+// A client that signs with its own key, and believes only receipts (docs/how-to/call-with-your-own-key.md).
+import { type Bytes, hex, long, textOf } from "./bytes.js";
+import { type Type, decode, encode, record } from "./codec.js";
+import type { Operation, RequestId, Signer } from "./envelope.js";
+import { ASK_TIME, EXECUTE_ONCE, named, once, orderedRead } from "./envelope.js";
+import { Gateway, pause } from "./gateway.js";
+import { type Proven, REPLY, type Reply } from "./receipt.js";
+import { type Trust, entryOf, typesOf } from "./trust.js";
+
+export { type RequestId, type Signer, signerFromPem, signerOf } from "./envelope.js";
+export { GatewayError } from "./gateway.js";
+export { InvalidReceiptError } from "./receipt.js";
+export type { Trust } from "./trust.js";
+
+/** The group's answer is not DONE, and the receipt proves that. */
+export class RefusedError extends Error {
+  override name = "RefusedError";
+
+  constructor(
+    readonly reason: string,
+    explanation: string,
+    /** Whether every attempt under the request id gets this answer. Otherwise another attempt can have an effect. */
+    readonly isFinal: boolean,
+    /** Whether changes remain nevertheless, as those of a recorded approval do. */
+    readonly effective: boolean,
+    readonly receipt: Bytes,
+    readonly requestId?: RequestId,
+  ) {
+    super(explanation ? `${reason}: ${explanation}` : reason);
+  }
+}
+
+/** No valid receipt has come. With a request id, the command may take effect: repeat it under that id. */
+export class NoAnswerError extends Error {
+  override name = "NoAnswerError";
+
+  constructor(
+    cause: unknown,
+    readonly requestId?: RequestId,
+  ) {
+    const advice = requestId ? "The command may take effect: repeat it with this error's requestId" : "Try again";
+    super(`no proven answer has come (${cause}). ${advice}, perhaps at another gateway.`, { cause });
+  }
+}
+
+export interface ClientOptions {
+  /** The address of a gateway that relays, such as https://gateway.example:7680. */
+  gateway: string;
+  trust: Trust;
+  signer: Signer;
+  /** How long a request is repeated. The default is a minute. */
+  timeoutMillis?: number;
+}
+
+export interface Answer<T> {
+  value: T;
+  /** The batch that gave this answer first. */
+  batch: number;
+  agreedTimeMicros: number;
+  /** The file for `kingcobra verify`. */
+  receipt: Bytes;
+}
+
+export interface FollowOptions {
+  subject?: string;
+  /** The position of the last handled event, "oldest" or "now". The default is "oldest". */
+  after?: string;
+  /** The pause after the newest event. The default is a second. */
+  pollMillis?: number;
+  signal?: AbortSignal;
+}
+
+export interface GroupEvent<T> {
+  name: string;
+  value: T;
+  position: string;
+  agreedTimeMicros: number;
+}
+
+const OUTCOME = record({ reply: REPLY, isFinal: "BOOL", batch: "INT64", agreedTimeMicros: "INT64" });
+const POSITION = record({ number: "INT64", hash: "UINT64" });
+const READ_EVENTS = record({ start: "INT32", after: POSITION, "topics*": "STRING", "hashes*": "BYTES" });
+const EVENT = record({ position: POSITION, timeMicros: "INT64", topic: "STRING", body: "RAW" });
+const PAGE = record({ outcome: "INT32", "events*": EVENT, position: POSITION });
+const PAGE_OUTCOMES = ["CAUGHT_UP", "MORE", "BEYOND_RETENTION", "OTHER_HISTORY"];
+
+/** An older reading of the agreed time would shorten the life of a new request id by more than this. */
+const TIME_AGE_MILLIS_MAX = 10_000;
+
+function startOf(after: string) {
+  const position = /^(\d{1,18})-([0-9a-f]{16})$/.exec(after);
+  const start = position ? 0 : after === "oldest" ? 1 : after === "now" ? 2 : undefined;
+  if (start === undefined) {
+    throw new TypeError(`expected "oldest", "now" or the position of an event, got ${after}`);
+  }
+  return { start, after: { number: BigInt(position?.[1] ?? 0), hash: BigInt(`0x${position?.[2] ?? 0}`) } };
+}
+
+export class Client {
+  readonly #trust: Trust;
+  readonly #types: Type[];
+  readonly #gateway: Gateway;
+  readonly #timeoutMillis: number;
+  #time = { micros: 0, readAt: 0 };
+  #askingTime?: Promise<unknown>;
+
+  constructor({ gateway, trust, signer, timeoutMillis = 60_000 }: ClientOptions) {
+    if (trust?.format !== "kingcobra trust 1") {
+      throw new TypeError("expected as trust the parsed JSON that 'kingcobra trust' prints");
+    } else if (typeof signer?.sign !== "function") {
+      throw new TypeError("expected a signer: await signerOf or signerFromPem");
+    } else if (!(timeoutMillis > 0)) {
+      throw new TypeError(`expected a positive timeoutMillis, got ${timeoutMillis}`);
+    }
+    this.#trust = trust;
+    this.#types = typesOf(trust);
+    this.#gateway = new Gateway(new URL(gateway.replace(/(\/relay)?\/?$/, "/relay")), trust, signer);
+    this.#timeoutMillis = timeoutMillis;
+  }
+
+  /** Sends a command or a query. A command takes effect at most once. Throws a RefusedError or a NoAnswerError. */
+  async call<T = any>(name: string, request: unknown = {}, requestId?: RequestId): Promise<T> {
+    return (await this.answer<T>(name, request, requestId)).value;
+  }
+
+  /** As call, and also returns the receipt. */
+  async answer<T = any>(name: string, request: unknown = {}, requestId?: RequestId): Promise<Answer<T>> {
+    const entry = entryOf(this.#trust, name);
+    const operation = named(entry, encode(this.#types[entry.type], request, entry.name));
+    const proven = await (entry.kind === "QUERY" ? this.#read(operation) : this.#execute(operation, requestId));
+    const value = decode(this.#types[entry.answer], proven.reply.result);
+    return { value, batch: proven.batch, agreedTimeMicros: proven.agreedTimeMicros, receipt: proven.file };
+  }
+
+  /** A new request id. Store it before the call, to repeat that after a crash. */
+  async requestId(id: string = crypto.randomUUID()): Promise<RequestId> {
+    if (!/^[!-~]{1,128}$/.test(id)) {
+      throw new TypeError("expected an id of 1 to 128 printable ASCII characters without spaces");
+    } else if (Math.abs(Date.now() - this.#time.readAt) > TIME_AGE_MILLIS_MAX) {
+      await (this.#askingTime ??= this.#order(ASK_TIME).finally(() => (this.#askingTime = undefined)));
+    }
+    return { id, firstSentMicros: Math.max(1, this.#time.micros) };
+  }
+
+  /** The retained events of some types of one service, in order and without a gap. */
+  async *follow<T = any>(names: string[], options: FollowOptions = {}): AsyncGenerator<GroupEvent<T>> {
+    const { subject = "", after = "oldest", pollMillis = 1_000, signal } = options;
+    const entries = names.map(name => entryOf(this.#trust, name, true));
+    if (new Set(entries.map(entry => entry.service)).size !== 1) {
+      throw new TypeError(`expected events of one service, got [${names}]`);
+    }
+    const query = { name: `kingcobra.ReadEvents/${entries[0].service}` };
+    const topics = entries.map(entry => (subject ? `${entry.name}/${subject}` : entry.name));
+    const hashes = entries.map(entry => entry.typeHashes);
+    for (let from = startOf(after); !signal?.aborted; ) {
+      const { reply, file } = await this.#read(named(query, encode(READ_EVENTS, { ...from, topics, hashes })));
+      const page = decode(PAGE, reply.result);
+      const outcome = PAGE_OUTCOMES[page.outcome];
+      if (outcome !== "CAUGHT_UP" && outcome !== "MORE") {
+        throw new RefusedError(outcome, "the position is lost, so begin again", false, false, file);
+      }
+      for (const { position, timeMicros, topic, body } of page.events) {
+        const entry = entries[topics.indexOf(topic)];
+        yield {
+          name: entry.name,
+          value: decode(this.#types[entry.type], body),
+          position: `${position.number}-${hex(long(position.hash))}`,
+          agreedTimeMicros: Number(timeMicros),
+        };
+      }
+      from = { start: 0, after: page.position };
+      await pause(outcome === "MORE" ? 0 : pollMillis, signal);
+    }
+  }
+
+  async #read(query: Operation): Promise<Proven> {
+    const proven = await this.#order(orderedRead(query));
+    this.#requireDone(proven.reply, false, proven.file);
+    return proven;
+  }
+
+  async #execute(command: Operation, given?: RequestId): Promise<Proven> {
+    if (!this.#trust.entries.some(entry => entry.name === EXECUTE_ONCE)) {
+      throw new TypeError("the group has no request ids, so no command can be repeated safely: mount them");
+    }
+    const requestId = given ?? (await this.requestId());
+    const { reply: outer, file } = await this.#order(once(command, requestId), requestId);
+    this.#requireDone(outer, false, file, requestId);
+    const { reply, isFinal, batch, agreedTimeMicros } = decode(OUTCOME, outer.result);
+    this.#requireDone(reply, isFinal, file, requestId);
+    return { reply, batch: Number(batch), agreedTimeMicros: Number(agreedTimeMicros), file };
+  }
+
+  async #order(operation: Operation, requestId?: RequestId): Promise<Proven> {
+    try {
+      const proven = await this.#gateway.order(operation, this.#timeoutMillis);
+      this.#time = { micros: Math.max(this.#time.micros, proven.agreedTimeMicros), readAt: Date.now() };
+      return proven;
+    } catch (cause) {
+      throw new NoAnswerError(cause, requestId);
+    }
+  }
+
+  #requireDone({ status, result, effective }: Reply, isFinal: boolean, receipt: Bytes, requestId?: RequestId): void {
+    const name = this.#trust.statuses[status] ?? `STATUS_${status}`;
+    if (name !== "DONE") {
+      const [reason, ...rest] = name === "REFUSED" ? textOf(result).split(": ") : [name, textOf(result)];
+      throw new RefusedError(reason, rest.join(": "), isFinal, effective, receipt, requestId);
+    }
+  }
+}

@@ -1,0 +1,204 @@
+// The canonical Protocol Buffers encoding of the types of a group's schema.
+import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
+import { type Bytes, concat, fromHex, hex, textOf } from "./bytes.js";
+
+export interface Member<T = Type> {
+  name: string;
+  number: number;
+  label: string;
+  type: T;
+  since: number;
+}
+
+export interface Type {
+  form: string;
+  name: string;
+  members: Member[];
+}
+
+/** A record whose fields are numbered from 1. A name ends with ? if the field is optional, and with * for a list. */
+export function record(fields: Record<string, string | Type>): Type {
+  const members = Object.entries(fields).map(([name, type], index) => ({
+    name: name.replace(/[?*]$/, ""),
+    number: index + 1,
+    label: name.endsWith("?") ? "OPTIONAL" : name.endsWith("*") ? "LIST" : "ONE",
+    type: typeof type === "string" ? { form: type, name: type.toLowerCase(), members: [] } : type,
+    since: 1,
+  }));
+  return { form: "RECORD", name: "record", members };
+}
+
+const TIME = record({ seconds: "INT64", nanos: "INT32" });
+const membersOf = (type: Type) => (type.form === "DURATION" || type.form === "INSTANT" ? TIME : type).members;
+const isList = (member: Member) => member.label.endsWith("LIST");
+
+interface Scalar {
+  wire: WireType;
+  accepts(value: any, type: Type): boolean;
+  write(out: BinaryWriter, value: any, type: Type): BinaryWriter;
+  read(input: BinaryReader, type: Type): unknown;
+}
+
+type Method = "bool" | "float" | "double" | `${"int" | "uint" | "sint" | "fixed" | "sfixed"}${32 | 64}`;
+
+function plain(method: Method, wire: WireType, accepts: Scalar["accepts"]): Scalar {
+  return { wire, accepts, write: (out, value) => out[method](value as never), read: input => input[method]() };
+}
+
+const isNumber = (value: unknown) => typeof value === "number";
+
+/** A larger number has lost digits already. */
+const isLong = (value: unknown) =>
+  typeof value === "bigint" || Number.isSafeInteger(value) || (typeof value === "string" && /^-?\d+$/.test(value));
+
+const TEXT: Scalar = {
+  wire: WireType.LengthDelimited,
+  accepts: value => typeof value === "string" && !/\p{Surrogate}/u.test(value),
+  write: (out, value) => out.string(value),
+  read: input => textOf(input.bytes()),
+};
+
+const HEX: Scalar = { ...TEXT, write: (out, value) => out.bytes(fromHex(value)), read: input => hex(input.bytes()) };
+
+function later(type: Type): never {
+  throw new TypeError(`the group has a later version of ${type.name}: renew the trust file`);
+}
+
+const SCALARS: Record<string, Scalar | undefined> = {
+  BOOL: plain("bool", WireType.Varint, value => typeof value === "boolean"),
+  BYTE: plain("int32", WireType.Varint, isNumber),
+  SHORT: plain("int32", WireType.Varint, isNumber),
+  INT32: plain("int32", WireType.Varint, isNumber),
+  UINT32: plain("uint32", WireType.Varint, isNumber),
+  SINT32: plain("sint32", WireType.Varint, isNumber),
+  FIXED32: plain("fixed32", WireType.Bit32, isNumber),
+  SFIXED32: plain("sfixed32", WireType.Bit32, isNumber),
+  FLOAT: plain("float", WireType.Bit32, isNumber),
+  INT64: plain("int64", WireType.Varint, isLong),
+  UINT64: plain("uint64", WireType.Varint, isLong),
+  SINT64: plain("sint64", WireType.Varint, isLong),
+  FIXED64: plain("fixed64", WireType.Bit64, isLong),
+  SFIXED64: plain("sfixed64", WireType.Bit64, isLong),
+  DOUBLE: plain("double", WireType.Bit64, isNumber),
+  STRING: TEXT,
+  UUID: TEXT,
+  LOCAL_DATE: TEXT,
+  BIG_DECIMAL: TEXT,
+  BIG_INTEGER: TEXT,
+  BYTES: HEX,
+  CLIENT_ID: HEX,
+  DIGEST: HEX,
+  // The bytes within the library's own messages.
+  RAW: { ...TEXT, accepts: () => true, write: (out, value) => out.bytes(value), read: input => input.bytes() },
+  CHARACTER: {
+    wire: WireType.Varint,
+    accepts: value => typeof value === "string" && value.length === 1,
+    write: (out, value) => out.int32(value.charCodeAt(0)),
+    read: input => String.fromCharCode(input.int32()),
+  },
+  ENUM: {
+    wire: WireType.Varint,
+    accepts: (value, type) => type.members.some(constant => constant.name === value),
+    write: (out, value, type) => out.int32(type.members.find(constant => constant.name === value)!.number),
+    read(input, type) {
+      const number = input.int32();
+      return type.members.find(constant => constant.number === number)?.name ?? later(type);
+    },
+  },
+};
+
+const wireOf = (type: Type) => SCALARS[type.form]?.wire ?? WireType.LengthDelimited;
+
+/** Throws a TypeError that names the field if the value does not fit. */
+export function encode(type: Type, value: any, path = type.name): Bytes {
+  const members = membersOf(type);
+  if (type.form === "BOX") {
+    return field(members[0], value, path);
+  }
+  const names = members.map(member => member.name);
+  const isObject = Object.prototype.toString.call(value) === "[object Object]";
+  if (!isObject || Object.keys(value).some(name => !names.includes(name))) {
+    throw new TypeError(`expected an object with no other fields than [${names}] as ${path}`);
+  }
+  const given = members.filter(member => Object.hasOwn(value, member.name) && value[member.name] != null);
+  const lacking = members.find(member => member.label === "ONE" && member.since === 1 && !given.includes(member));
+  if (lacking && type.form !== "GENERATED") {
+    throw new TypeError(`${path} lacks the field ${lacking.name}`);
+  } else if (type.form === "UNION" && given.length !== 1) {
+    throw new TypeError(`expected exactly one of the cases [${names}] as ${path}`);
+  }
+  return concat(given.map(member => field(member, value[member.name], `${path}.${member.name}`)));
+}
+
+function field(member: Member, value: unknown, path: string): Bytes {
+  const out = new BinaryWriter();
+  const wire = wireOf(member.type);
+  if (isList(member)) {
+    if (!Array.isArray(value)) {
+      throw new TypeError(`expected an array as ${path}`);
+    }
+    const elements = Array.from(value, (element, index) => afterTag(member.type, element, `${path}[${index}]`));
+    if (member.label === "LIST" && wire !== WireType.LengthDelimited && elements.length > 0) {
+      out.tag(member.number, WireType.LengthDelimited).bytes(concat(elements));
+    } else {
+      elements.forEach(element => out.tag(member.number, wire).raw(element));
+    }
+  } else if (member.label === "ONE" || value != null) {
+    const bytes = afterTag(member.type, value, path);
+    const isZero = member.label === "ONE" && SCALARS[member.type.form] && bytes.every(byte => byte === 0);
+    if (!isZero) {
+      out.tag(member.number, wire).raw(bytes);
+    }
+  }
+  return out.finish();
+}
+
+function afterTag(type: Type, value: unknown, path: string): Bytes {
+  const scalar = SCALARS[type.form];
+  if (!scalar) {
+    return new BinaryWriter().bytes(encode(type, value, path)).finish();
+  }
+  const expectation = `expected a value of the type ${type.name} as ${path}`;
+  if (!scalar.accepts(value, type)) {
+    throw new TypeError(expectation);
+  }
+  try {
+    return scalar.write(new BinaryWriter(), value, type).finish();
+  } catch (cause) {
+    throw new TypeError(expectation, { cause });
+  }
+}
+
+/** Skips the fields of a later version. */
+export function decode(type: Type, bytes: Bytes): any {
+  const members = membersOf(type);
+  const found = members.map((): unknown[] => []);
+  for (const input = new BinaryReader(bytes); input.pos < input.len; ) {
+    const [number, wire] = input.tag();
+    const index = members.findIndex(member => member.number === number);
+    if (index < 0) {
+      input.skip(wire, number);
+    } else if (wire === wireOf(members[index].type)) {
+      found[index].push(read(members[index].type, input));
+    } else {
+      for (const packed = new BinaryReader(input.bytes()); packed.pos < packed.len; ) {
+        found[index].push(read(members[index].type, packed));
+      }
+    }
+  }
+  const fields = members.map((member, index) => [
+    member.name,
+    isList(member) ? found[index] : (found[index].at(-1) ?? (member.label === "ONE" ? zero(member.type) : null)),
+  ]);
+  if (type.form === "UNION") {
+    return Object.fromEntries([fields.find(([, value]) => value !== null) ?? later(type)]);
+  }
+  return type.form === "BOX" ? fields[0][1] : Object.fromEntries(fields);
+}
+
+const zero = (type: Type) => read(type, new BinaryReader(new Uint8Array(8)));
+
+function read(type: Type, input: BinaryReader): unknown {
+  const scalar = SCALARS[type.form];
+  return scalar ? scalar.read(input, type) : decode(type, input.bytes());
+}

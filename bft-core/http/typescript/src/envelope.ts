@@ -1,0 +1,84 @@
+// The bytes that a caller signs (docs/reference/relay.md).
+import { type Bytes, concat, fromHex, hex, sha256, sized } from "./bytes.js";
+import { encode, record } from "./codec.js";
+
+/** An Ed25519 key. It may stay in a vault. */
+export interface Signer {
+  /** The public key, as 64 hexadecimal digits. */
+  readonly id: string;
+  sign(message: Bytes): Promise<Bytes>;
+}
+
+/** The signer of a WebCrypto pair, whose private key need not be extractable. */
+export async function signerOf(pair: CryptoKeyPair): Promise<Signer> {
+  return {
+    id: hex(new Uint8Array(await crypto.subtle.exportKey("raw", pair.publicKey))),
+    sign: async message => new Uint8Array(await crypto.subtle.sign("Ed25519", pair.privateKey, concat([message]))),
+  };
+}
+
+/** The signer of a private key in PKCS #8, as `openssl genpkey -algorithm ed25519` writes it. */
+export async function signerFromPem(pem: string): Promise<Signer> {
+  const base64 = /-----BEGIN PRIVATE KEY-----([^-]+)-----END/.exec(pem)?.[1];
+  if (!base64) {
+    throw new TypeError("expected the text of a PEM file with an Ed25519 key, without a password");
+  }
+  const der = Uint8Array.from(atob(base64), character => character.charCodeAt(0));
+  const privateKey = await crypto.subtle.importKey("pkcs8", der, "Ed25519", true, ["sign"]);
+  const { kty, crv, x } = await crypto.subtle.exportKey("jwk", privateKey);
+  const publicKey = await crypto.subtle.importKey("jwk", { kty, crv, x }, "Ed25519", true, ["verify"]);
+  return signerOf({ privateKey, publicKey });
+}
+
+export interface Operation {
+  service: number;
+  payload: Bytes;
+}
+
+/** All attempts of one command carry the same request id. It can be stored as JSON. */
+export interface RequestId {
+  id: string;
+  /** An agreed time before the first attempt. The group refuses an attempt that was held back until the id has expired. */
+  firstSentMicros: number;
+}
+
+export const EXECUTE_ONCE = "idempotency.ExecuteOnce";
+
+const CORE = 0;
+const TYPED = 2 ** 31 - 1;
+const OPERATION = record({ service: "UINT32", payload: "RAW" });
+const NAMED = record({ name: "STRING", body: "RAW", typeHashes: "BYTES", answerHashes: "BYTES" });
+const ONCE = record({ id: "STRING", service: "INT32", payload: "RAW", note: "STRING", firstSentMicros: "INT64" });
+const HOST_COMMAND = record({ "clockReading?": "RAW", "rejoin?": "RAW", read: OPERATION });
+const SIGNED = record({ body: "RAW", signature: "RAW" });
+const BODY = record({
+  group: "BYTES",
+  client: "BYTES",
+  firstOperation: "UINT64",
+  floor: "UINT64",
+  "operations*": OPERATION,
+  instance: "FIXED64",
+});
+
+/** HostCommand.seating changes nothing, and its receipt shows the agreed time. */
+export const ASK_TIME: Operation = { service: CORE, payload: fromHex("3001") };
+
+export function named(entry: { name: string; typeHashes?: string; answerHashes?: string }, body: Bytes): Operation {
+  const { name, typeHashes = "", answerHashes = "" } = entry;
+  return { service: TYPED, payload: encode(NAMED, { name, body, typeHashes, answerHashes }) };
+}
+
+export function once(command: Operation, { id, firstSentMicros }: RequestId): Operation {
+  return named({ name: EXECUTE_ONCE }, encode(ONCE, { ...command, id, note: "", firstSentMicros }, "the request id"));
+}
+
+export function orderedRead(query: Operation): Operation {
+  return { service: CORE, payload: encode(HOST_COMMAND, { read: query }) };
+}
+
+/** The floor is the number, so the execution of this envelope ends all earlier ones of the instance. */
+export async function seal(group: string, signer: Signer, instance: bigint, number: bigint, operation: Operation) {
+  const fields = { group, client: signer.id, firstOperation: number, floor: number, operations: [operation], instance };
+  const body = encode(BODY, fields);
+  return encode(SIGNED, { body, signature: await signer.sign(await sha256(sized("kingcobra envelope 1"), body)) });
+}

@@ -1,0 +1,169 @@
+// The checks of a receipt (docs/reference/relay.md).
+import * as cbor from "cborg";
+import { type Bytes, concat, fromHex, hex, long, sha256, sized } from "./bytes.js";
+import { decode, record } from "./codec.js";
+import type { Configuration, Trust } from "./trust.js";
+
+/** The bytes do not prove the group's answer to this envelope. */
+export class InvalidReceiptError extends Error {
+  override name = "InvalidReceiptError";
+}
+
+/** An honest gateway can return such a receipt while the voters change. */
+export class TooFewSignersError extends InvalidReceiptError {}
+
+export interface Reply {
+  effective: boolean;
+  status: number;
+  result: Bytes;
+}
+
+export interface Proven {
+  reply: Reply;
+  batch: number;
+  agreedTimeMicros: number;
+  file: Bytes;
+}
+
+export const REPLY = record({ effective: "BOOL", status: "INT32", result: "RAW" });
+
+const LEAF = record({ reply: record({ client: "RAW", firstOperation: "UINT64", "results*": REPLY }) });
+const SEAT = record({ id: "UINT32", key: "RAW", address: "STRING", votes: "BOOL", isStandby: "BOOL", party: "STRING" });
+const AUTHORITY = record({ "keys*": "RAW", threshold: "UINT32", "parties*": "STRING" });
+const CONFIGURATION = record({ number: "UINT64", "seats*": SEAT, authority: AUTHORITY });
+const PAGE = record({ "links*": record({ next: CONFIGURATION, "signers*": "UINT32", "signatures*": "RAW" }) });
+const AHEAD = 2;
+const SIGN1_TAG = 0xd2;
+
+function check(condition: unknown, reason: string): asserts condition {
+  if (!condition) {
+    throw new InvalidReceiptError(`the receipt is invalid: ${reason}`);
+  }
+}
+
+const parse = (bytes: Bytes) => cbor.decode(bytes, { useMaps: true, strict: true, rejectDuplicateMapKeys: true });
+const is32 = (value: unknown) => value instanceof Uint8Array && value.length === 32;
+
+function quorumOf(configuration: Configuration): number {
+  const n = Object.keys(configuration.voters).length;
+  return Math.floor((n + Math.floor((n - 1) / 3)) / 2) + 1;
+}
+
+async function isSigned(key: string, message: Bytes, signature: Bytes): Promise<boolean> {
+  const imported = await crypto.subtle.importKey("raw", concat([fromHex(key)]), "Ed25519", false, ["verify"]);
+  return signature.length === 64 && crypto.subtle.verify("Ed25519", imported, concat([signature]), concat([message]));
+}
+
+/** The root to which an inclusion path leads, in the tree of RFC 9162. */
+export async function rootOf(entry: Bytes, index: number, count: number, path: Bytes[]): Promise<Bytes> {
+  check(Number.isInteger(index) && index >= 0 && index < count && count < 2 ** 31, "its entry lies in no tree");
+  let node = await sha256(Uint8Array.of(0), entry);
+  let used = 0;
+  for (let at = index, last = count - 1; last > 0; at >>= 1, last >>= 1) {
+    if (at % 2 === 1 || at < last) {
+      const sibling = path[used++];
+      check(is32(sibling), "its path is damaged");
+      node = await sha256(Uint8Array.of(1), ...(at % 2 === 1 ? [sibling, node] : [node, sibling]));
+    }
+  }
+  check(used === path.length, "its path is too long");
+  return node;
+}
+
+/** Verifies receipts of one group, and keeps the newest configuration that one of them has proved. */
+export class ReceiptCheck {
+  readonly #trust: Trust;
+  #newest: Configuration;
+
+  constructor(trust: Trust) {
+    this.#trust = trust;
+    this.#newest = trust.configuration;
+  }
+
+  /** Takes any bytes. Throws an InvalidReceiptError unless a quorum of the newest voters has answered this envelope. */
+  async verify(file: Bytes, envelope: Bytes): Promise<Proven> {
+    try {
+      return await this.#verify(file, envelope);
+    } catch (cause) {
+      throw cause instanceof InvalidReceiptError ? cause : new InvalidReceiptError("the receipt is damaged", { cause });
+    }
+  }
+
+  async #verify(file: Bytes, envelope: Bytes): Promise<Proven> {
+    const [format, kind, group, pages, [request, entry, ...signed]] = parse(file);
+    check(format === "kingcobra proof 1" && kind === "receipt", "it has another format");
+    const [entryGroup, batch, digest, agreedTimeMicros, leaf] = parse(entry);
+    check(hex(group) === this.#trust.group && hex(entryGroup) === this.#trust.group, "it belongs to another group");
+    check(hex(request) === hex(envelope) && hex(digest) === hex(await sha256(envelope)), "it answers another request");
+    for (const page of pages) {
+      for (const link of decode(PAGE, page).links) {
+        await this.#follow(link);
+      }
+    }
+    const configuration = this.#newest;
+    const statements = new Map<string, string>();
+    for (const receipt of signed) {
+      const [key, statement] = await this.#statement(receipt, entry, batch);
+      check(!statements.has(key), "it counts one signer twice");
+      statements.set(key, statement);
+    }
+    check(new Set(statements.values()).size === 1, "its signers disagree about the batch");
+    const signers = Object.values(configuration.voters).filter(key => statements.has(key)).length;
+    if (signers < quorumOf(configuration)) {
+      throw new TooFewSignersError(`the receipt needs ${quorumOf(configuration)} present voters, and has ${signers}`);
+    }
+    const { results } = decode(LEAF, leaf).reply;
+    check(results.length === 1 && results[0].status !== AHEAD, "its batch did not execute the request");
+    return { reply: results[0], batch, agreedTimeMicros, file };
+  }
+
+  /** The signer of one COSE receipt, and what it has signed about the batch. */
+  async #statement(receipt: Bytes, entry: Bytes, batch: number): Promise<[string, string]> {
+    const [protectedHeader, proofs, payload, signature] = parse(receipt.subarray(1));
+    check(receipt[0] === SIGN1_TAG && payload === null, "a signature is no COSE_Sign1 with a detached payload");
+    const header = parse(protectedHeader);
+    const key = hex(header.get(4));
+    const [sequence, leaves, chainHead, history] = header.get("kingcobra");
+    const [count, index, path] = parse(proofs.get(396).get(-1)[0]);
+    check(header.get(15).get(1) === `kingcobra:${this.#trust.group}`, "it was signed for another group");
+    check((hex(history) || this.#trust.group) === this.#trust.history, "it belongs to another history");
+    check(sequence === batch && batch >= 1 && leaves === count, "it was signed for another batch");
+    const root = await rootOf(entry, index, count, path);
+    const message = cbor.encode(["Signature1", protectedHeader, new Uint8Array(), root]);
+    check(await isSigned(key, message, signature), "a signature does not cover its answer");
+    return [key, `${count} ${hex(root)} ${hex(chainHead)}`];
+  }
+
+  /** A known link is skipped, so retired keys cannot replace it. */
+  async #follow({ next, signers, signatures }: { next: any; signers: number[]; signatures: Bytes[] }): Promise<void> {
+    const last = this.#newest;
+    const number = Number(next.number);
+    if (number <= last.number) {
+      return;
+    }
+    const statement = await this.#endorsed(next);
+    const unproven = `no quorum has endorsed its configuration ${number}`;
+    check(number === last.number + 1, unproven);
+    check(new Set(signers).size === signers.length && signers.length >= quorumOf(last), unproven);
+    for (const [index, id] of signers.entries()) {
+      check(last.voters[id] && (await isSigned(last.voters[id], statement, signatures[index])), unproven);
+    }
+    // The statement of a standby does not cover its field "votes".
+    const voters = next.seats.filter((seat: any) => seat.votes && !seat.isStandby);
+    if (number > this.#newest.number) {
+      this.#newest = { number, voters: Object.fromEntries(voters.map((seat: any) => [seat.id, hex(seat.key)])) };
+    }
+  }
+
+  /** Keys are hashed without their lengths, so one of another length could swallow its neighbours. */
+  #endorsed({ number, seats, authority }: any): Promise<Bytes> {
+    check(authority.keys.every(is32) && seats.every((seat: any) => is32(seat.key)), "a key in its chain is damaged");
+    const parts = [sized("kingcobra configuration 3"), fromHex(this.#trust.group), long(number)];
+    parts.push(long(authority.threshold), long(authority.keys.length));
+    authority.keys.forEach((key: Bytes, index: number) => parts.push(key, sized(authority.parties[index] ?? "")));
+    for (const { id, key, address, party, isStandby, votes } of seats) {
+      parts.push(long(id), key, sized(address), sized(party), long(isStandby ? 2 : votes ? 1 : 0));
+    }
+    return sha256(concat(parts));
+  }
+}

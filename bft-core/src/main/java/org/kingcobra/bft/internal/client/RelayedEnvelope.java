@@ -1,0 +1,90 @@
+package org.kingcobra.bft.internal.client;
+
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.kingcobra.bft.internal.execution.Envelope;
+import com.google.protobuf.ByteString;
+import java.util.Map;
+import java.util.Set;
+import org.kingcobra.bft.model.Digest;
+import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.List;
+
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
+
+/**
+ * The relaying of one envelope that another key has signed. It proceeds in rounds, and each begins with an offer to all voters.
+ * The envelope leaves only after a quorum has found it open. So a quorum awaits its answer before any batch can hold it, and
+ * the envelope of a stranger or a spent one costs no replica a signature check. This class is not thread-safe.
+ */
+public final class RelayedEnvelope {
+    private final Envelope envelope;
+    private final ClientCore.ClientIo<?> io;
+    private final ReceiptCollector<Digest> collector;
+    private final Map<Integer, Verdict> verdicts = new TreeMap<>();
+    private final Set<Integer> servedInRound = new TreeSet<>();
+    private Optional<List<ByteString>> receipt = Optional.empty();
+    private boolean isAdmitted;
+
+    public RelayedEnvelope(Envelope envelope, ClientCore.ClientIo<?> io) {
+        this.envelope = envelope;
+        this.io = io;
+        this.collector = new ReceiptCollector<>(envelope.bytes(), envelope.digest(), io);
+    }
+
+    /** Begins a round, and returns the offer for all voters. */
+    public LinkRelayOffer beginRound() {
+        verdicts.keySet().removeAll(servedInRound);
+        servedInRound.clear();
+        return LinkRelayOffer.newBuilder()
+                .setDigest(envelope.digest().bytes())
+                .setClient(envelope.client().key())
+                .setInstance(envelope.sender().id())
+                .setOperation(envelope.firstOperation())
+                .build();
+    }
+
+    /** Takes any reply of a replica. */
+    public void receive(int replica, LinkRelayReply reply) {
+        if (!reply.hasAnswer()) {
+            verdicts.put(replica, reply.getVerdict());
+            isAdmitted |= isOfQuorum(Verdict.OPEN);
+        } else if (receipt.isEmpty()) {
+            receipt = EnvelopeAnswer.parse(reply.getAnswer().getLeaf())
+                    .flatMap(answer -> collector.add(replica, reply.getAnswer(), answer))
+                    .map(effect -> ((ClientEffect.Attested<Digest>) effect).parts());
+        }
+    }
+
+    private List<Integer> votersWith(Verdict verdict) {
+        return io.configuration().voters().stream()
+                .filter(voter -> verdicts.get(voter) == verdict)
+                .toList();
+    }
+
+    private boolean isOfQuorum(Verdict verdict) {
+        return votersWith(verdict).size() >= io.configuration().size().quorum();
+    }
+
+    /** The replicas to which the envelope goes now. Each gets it once in a round at most. */
+    public List<Integer> takeReceivers() {
+        return isAdmitted
+                ? votersWith(Verdict.OPEN).stream().filter(servedInRound::add).toList()
+                : List.of();
+    }
+
+    /** A quorum's reason against the envelope. After the envelope has left, its own execution may be the cause. */
+    public Optional<Verdict> refusal() {
+        return Stream.of(Verdict.NOT_PERMITTED, Verdict.NUMBER_SPENT, Verdict.NUMBER_TOO_HIGH)
+                .filter(this::isOfQuorum)
+                .findFirst();
+    }
+
+    /** The parts of the receipt's file, once a quorum has signed one answer. */
+    public Optional<List<ByteString>> receipt() {
+        return receipt;
+    }
+}

@@ -1,0 +1,87 @@
+package org.kingcobra.bft.internal.replica;
+
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.model.ClientId;
+import java.util.Collection;
+import com.google.protobuf.ByteString;
+import java.util.Set;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.model.Digest;
+import java.util.List;
+import org.kingcobra.bft.model.Limits;
+
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+
+/**
+ * The envelopes that clients have offered to relay to one replica. An answer is routed by the envelope's digest, which only a
+ * holder of the signed bytes knows. It is sent once, by the batch that executes the envelope, so an old envelope gets none.
+ * All methods are thread-safe.
+ */
+public final class RelayOffers {
+    /** Beyond either limit the oldest offer is dropped. A relay that still waits repeats its offer. */
+    static final int OFFERS_PER_KEY_MAX = 1 << 10;
+
+    private static final int OFFERS_MAX = 1 << 14;
+
+    private record Offer(ByteString digest, ClientInstance relay, ClientId signer) {}
+
+    private final SetMultimap<ClientId, Offer> byRelay = LinkedHashMultimap.create();
+    private final SetMultimap<ByteString, Offer> byDigest = LinkedHashMultimap.create();
+
+    /** Whether the next batch could execute the offered envelope. It checks no signature. */
+    public static Verdict judge(LinkRelayOffer offer, BatchExecutor state) {
+        ClientId signer = new ClientId(offer.getClient());
+        long number = offer.getOperation();
+        if (!state.permits(signer) || state.configurations().lastWith(signer).isPresent()) {
+            return Verdict.NOT_PERMITTED;
+        } else if (number > Limits.operationMax(state.sequence() + 1)) {
+            return Verdict.NUMBER_TOO_HIGH;
+        }
+        return state.isSpent(new ClientInstance(signer, offer.getInstance()), number)
+                ? Verdict.NUMBER_SPENT
+                : Verdict.OPEN;
+    }
+
+    /** Keeps an offer that was judged open. */
+    public synchronized void add(ClientInstance relay, LinkRelayOffer open) {
+        Offer offer = new Offer(open.getDigest(), relay, new ClientId(open.getClient()));
+        byRelay.put(relay.client(), offer);
+        byDigest.put(offer.digest(), offer);
+        dropBeyond(OFFERS_PER_KEY_MAX, byRelay.get(relay.client()));
+        dropBeyond(OFFERS_MAX, byRelay.values());
+    }
+
+    private void dropBeyond(int most, Collection<Offer> oldestFirst) {
+        if (oldestFirst.size() > most) {
+            Offer oldest = oldestFirst.iterator().next();
+            byRelay.remove(oldest.relay().client(), oldest);
+            byDigest.remove(oldest.digest(), oldest);
+        }
+    }
+
+    /** Whether the relay has an open offer for these bytes, and they name the key that was judged. */
+    public synchronized boolean expects(ClientInstance relay, ByteString envelope) {
+        return byDigest.get(Digest.of(envelope).bytes()).stream()
+                .filter(offer -> offer.relay().equals(relay))
+                .findFirst()
+                .filter(offer -> EnvelopeCheck.names(envelope, offer.signer()))
+                .isPresent();
+    }
+
+    /** On an answer: end the offers of its envelope, and return their relays. An envelope that was put off keeps them. */
+    public synchronized List<ClientInstance> take(Execution.Answer answer, Collection<Digest> putOff) {
+        if (byDigest.isEmpty()
+                || !byDigest.containsKey(answer.request())
+                || putOff.contains(new Digest(answer.request()))) {
+            return List.of();
+        }
+        Set<Offer> ended = byDigest.removeAll(answer.request());
+        ended.forEach(offer -> byRelay.remove(offer.relay().client(), offer));
+        return ended.stream().map(Offer::relay).distinct().toList();
+    }
+}

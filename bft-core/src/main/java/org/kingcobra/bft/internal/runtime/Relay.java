@@ -1,0 +1,202 @@
+package org.kingcobra.bft.internal.runtime;
+
+import java.util.concurrent.ConcurrentHashMap;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.internal.client.RelayedEnvelope;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.internal.message.Routing;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.model.ClientId;
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.internal.client.ClientCore;
+import java.util.Map;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.model.Digest;
+import java.util.Optional;
+import java.util.List;
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
+import com.google.common.collect.ConcurrentHashMultiset;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Carries envelopes of other keys over a client's links, and returns their receipts. It gives {@link RelayedEnvelope} the
+ * caller's thread and a clock. All methods are thread-safe.
+ */
+public final class Relay {
+    /** The most envelopes of one key that are on their way. Only those that the group has found open count. */
+    public static final int ENVELOPES_PER_KEY_MAX = 16;
+
+    /** A client that can relay. */
+    public interface Source {
+        Relay relay();
+    }
+
+    /** A quorum has refused an envelope, which has not left. */
+    public static final class DeclinedException extends Exception {
+        private final Verdict verdict;
+
+        DeclinedException(Verdict verdict) {
+            super(verdict.name(), null, false, false);
+            this.verdict = verdict;
+        }
+
+        public Verdict verdict() {
+            return verdict;
+        }
+    }
+
+    private record Origin(int replica, boolean isAnswer) {}
+
+    private final GroupAccess group;
+    private final GroupClient client;
+    private final ClientCore.ClientIo<?> io;
+    private final ClientOptions options;
+    private final Map<ByteString, Passage> passages = new ConcurrentHashMap<>();
+    private final ConcurrentHashMultiset<ClientId> signers = ConcurrentHashMultiset.create();
+
+    Relay(GroupAccess group, GroupClient client, ClientCore.ClientIo<?> io, ClientOptions options) {
+        this.group = group;
+        this.client = client;
+        this.io = io;
+        this.options = options;
+    }
+
+    /** Throws {@link IllegalArgumentException} unless the client is one of the library's, on the engine {@code smart}. */
+    public static Relay of(Client client) {
+        checkArgument(
+                client instanceof Source source && source.relay().group.readsUnordered(),
+                "this client cannot relay: give a client of the library itself, on the engine smart");
+        return ((Source) client).relay();
+    }
+
+    /** The newest configuration that the client has verified. */
+    public Configuration configuration() {
+        return io.configuration();
+    }
+
+    /** The history of the group. It waits for the first connection. */
+    public Digest history() {
+        client.awaitConnected();
+        return io.history().orElseThrow();
+    }
+
+    /** A number at which a new instance of any key can begin. It waits for the first connection. */
+    public long freshOperation() {
+        client.awaitConnected();
+        return io.freshOperation();
+    }
+
+    /** Checks form and signature as a replica does, which would ban this client for a forgery. */
+    public Decoded<Envelope> check(ByteString bytes) {
+        int bytesMax = group.payloadLimit().bytes();
+        return new EnvelopeCheck(client.groupId(), group.signatures(), bytesMax)
+                .check(bytes)
+                .match(
+                        envelope -> envelope.operations().size() == 1
+                                        && Routing.of(bytes).isEmpty()
+                                ? Decoded.valid(envelope)
+                                : Decoded.invalid("expected one operation, and no leader"),
+                        Decoded::invalid);
+    }
+
+    /**
+     * Sends an envelope that {@link #check} has accepted, and waits for the file of its receipt.
+     *
+     * @return empty if the envelope has left, but no quorum has signed an answer in time
+     * @throws ClientException if the envelope has not left
+     */
+    public Optional<ByteString> send(Envelope envelope) throws DeclinedException, InterruptedException {
+        client.requireOpen();
+        requireRoom(signers.count(envelope.client()));
+        Passage passage = new Passage(envelope);
+        if (passages.putIfAbsent(envelope.digest().bytes(), passage) != null) {
+            throw new DeclinedException(Verdict.NUMBER_SPENT);
+        }
+        try {
+            return passage.run()
+                    .map(parts -> ProofFile.of(ProofFile.Kind.RECEIPT, group.configurations(), parts)
+                            .encode());
+        } finally {
+            passages.remove(envelope.digest().bytes());
+            if (passage.isCounted) {
+                signers.remove(envelope.client());
+            }
+        }
+    }
+
+    private static void requireRoom(int others) {
+        if (others >= ENVELOPES_PER_KEY_MAX) {
+            throw new NotSentException(ENVELOPES_PER_KEY_MAX + " envelopes of this key are on their way, so try later");
+        }
+    }
+
+    /** Does not block. A reply that nobody awaits is late, because a quorum has come before it. */
+    void receive(int replica, LinkRelayReply reply) {
+        Passage passage = passages.get(reply.getDigest());
+        if (passage != null && passage.unread.put(new Origin(replica, reply.hasAnswer()), reply) == null) {
+            passage.arrivals.release();
+        }
+    }
+
+    /** One call of {@link #send}. It keeps one unread verdict and one unread answer of each replica. */
+    private final class Passage {
+        final Map<Origin, LinkRelayReply> unread = new ConcurrentHashMap<>();
+        final Semaphore arrivals = new Semaphore(0);
+        final Envelope envelope;
+        final RelayedEnvelope state;
+        boolean isCounted;
+
+        Passage(Envelope envelope) {
+            this.envelope = envelope;
+            this.state = new RelayedEnvelope(envelope, io);
+        }
+
+        Optional<List<ByteString>> run() throws DeclinedException, InterruptedException {
+            long left = options.timeoutMillis();
+            while (left > 0 && state.receipt().isEmpty() && state.refusal().isEmpty()) {
+                round(Math.min(left, options.retryMillis()));
+                left -= options.retryMillis();
+            }
+            if (!isCounted && state.receipt().isEmpty()) {
+                throw new NotSentException("no quorum of replicas has judged the envelope alike and in time");
+            }
+            return state.receipt();
+        }
+
+        private void round(long millis) throws DeclinedException, InterruptedException {
+            long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+            LinkRelayOffer offer = state.beginRound();
+            configuration().voters().forEach(voter -> group.offer(client, voter, offer));
+            while (state.receipt().isEmpty()
+                    && endNanos - System.nanoTime() > 0
+                    && arrivals.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                for (Origin origin : List.copyOf(unread.keySet())) {
+                    state.receive(origin.replica(), requireNonNull(unread.remove(origin)));
+                }
+                Optional<Verdict> refusal = state.refusal();
+                if (!isCounted && refusal.isPresent()) {
+                    throw new DeclinedException(refusal.get());
+                }
+                state.takeReceivers().forEach(this::sendTo);
+            }
+        }
+
+        private void sendTo(int replica) {
+            if (!isCounted) {
+                isCounted = true;
+                requireRoom(signers.add(envelope.client(), 1));
+            }
+            group.relayTo(replica, envelope.bytes());
+        }
+    }
+}
