@@ -18,6 +18,7 @@
         <!-- The starter is compiled and tested with the older line. bench/platforms runs its tests on both. -->
         <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot-4.version>4.0.0</spring-boot-4.version>
+        <jackson-3.version>3.0.2</jackson-3.version>
     </properties>
 
     <dependencyManagement>
@@ -78,7 +79,14 @@
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-web</artifactId>
             <version>${spring-boot.version}</version>
-            <scope>test</scope>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <!-- the JSON library of Spring Boot 4 -->
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <version>${jackson-3.version}</version>
+            <scope>provided</scope>
         </dependency>
         <dependency>
             <groupId>org.awaitility</groupId>
@@ -112,6 +120,7 @@
                     <!-- An application has one line of Spring Boot, and one logger. -->
                     <classpathDependencyExcludes>
                         <exclude>org.springframework.boot:spring-boot-health</exclude>
+                        <exclude>tools.jackson.core:jackson-databind</exclude>
                         <exclude>org.slf4j:slf4j-nop</exclude>
                     </classpathDependencyExcludes>
                 </configuration>

@@ -107,8 +107,8 @@ class ArchitectureTest {
             verify: backup bft crypto execution idempotency log membership message schema wire
             net: bft crypto wire
             runtime: backup bft client crypto execution log membership message net order pool replica state transfer verify wire
-            embedded: bft client crypto execution membership net replica runtime state
-            remote: backup bft client crypto embedded execution log membership message net order replica runtime signer state wire
+            embedded: bft client crypto execution membership net replica runtime state wire
+            remote: backup bft client crypto embedded execution idempotency log membership message net order replica runtime signer state wire
             bftsmart: bft client crypto embedded execution membership replica runtime
             """;
 

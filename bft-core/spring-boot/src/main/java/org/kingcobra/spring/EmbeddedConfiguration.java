@@ -1,5 +1,7 @@
 package org.kingcobra.spring;
 
+import java.util.Map;
+
 import java.nio.file.Path;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -48,6 +50,17 @@ final class EmbeddedConfiguration {
         return SetupException.checked(
                 "kingcobra.embedded.folder and kingcobra.engine.durability",
                 () -> options.withFolder(Path.of(folder), properties.engine().durability()));
+    }
+
+    @Bean
+    GroupSettings kingcobraGroupSettings(KingCobraProperties properties) {
+        Map<String, String> settings = properties.embedded().settings();
+        if (!settings.keySet().stream().allMatch(name -> name.contains("."))) {
+            throw new SetupException(
+                    "A name under kingcobra.embedded.settings belongs to no service: " + settings.keySet() + ".",
+                    "Write each as SERVICE.NAME.");
+        }
+        return new GroupSettings(settings);
     }
 
     /** The parameter {@code identity} makes Spring write the key first, because a folder with a group must hold it. */

@@ -32,6 +32,7 @@ public final class KingCobraHttpServer implements SmartLifecycle {
 
     private final Optional<HttpGateway.Builder> builder;
     private final ObjectProvider<Client> client;
+    private final String path;
     private volatile @Nullable Running running;
 
     private record Running(HttpGateway gateway, CountDownLatch stopped) {}
@@ -42,6 +43,7 @@ public final class KingCobraHttpServer implements SmartLifecycle {
             ObjectProvider<GroupConfig> config,
             ObjectProvider<SslBundles> bundles) {
         this.client = client;
+        this.path = http.relay() ? "/relay" : "/openapi.json";
         this.builder = http.port() == OFF ? Optional.empty() : Optional.of(builder(http, bundles));
         builder.ifPresent(gateway -> config.ifAvailable(gateway::group));
     }
@@ -66,7 +68,7 @@ public final class KingCobraHttpServer implements SmartLifecycle {
         }
         return SetupException.checked(
                 "kingcobra.http.address, kingcobra.http.ssl-bundle and kingcobra.http.token",
-                gateway.services(http.services())::checkAccess);
+                gateway.services(http.services()).relay(http.relay())::checkAccess);
     }
 
     /**
@@ -95,7 +97,7 @@ public final class KingCobraHttpServer implements SmartLifecycle {
         Thread keepAlive = new Thread(() -> Uninterruptibles.awaitUninterruptibly(stopped), KEEP_ALIVE_THREAD);
         keepAlive.setDaemon(false);
         keepAlive.start();
-        LOG.info("The HTTP gateway serves {}/openapi.json", gateway.url());
+        LOG.info("The HTTP gateway serves {}{}", gateway.url(), path);
     }
 
     private HttpGateway bind() {

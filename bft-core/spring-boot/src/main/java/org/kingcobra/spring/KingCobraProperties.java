@@ -1,5 +1,7 @@
 package org.kingcobra.spring;
 
+import java.util.Map;
+
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
@@ -45,7 +47,7 @@ public record KingCobraProperties(
     /**
      * The properties under {@code kingcobra.client}.
      *
-     * @param key The name of the key that signs the calls, which is NAME.p12 in the key folder. A replica and a client need it.
+     * @param key The name of the key that signs the calls, which is NAME.p12 or NAME.pub in the key folder. A replica and a client need it.
      * @param timeout How long a call waits for the group.
      * @param probeInterval The time between two reads that check the group for health and meters.
      */
@@ -59,15 +61,16 @@ public record KingCobraProperties(
      *
      * @param replicas The number of replicas. A group of 3f+1 tolerates f faulty ones.
      * @param folder The folder of the group's state and keys. Without it, the state is lost when the application stops.
+     * @param settings The settings of the services, by name. A group on several machines has them in its group.yaml.
      */
     public record EmbeddedProperties(
-            @DefaultValue("4") int replicas, @Nullable String folder) {}
+            @DefaultValue("4") int replicas, @Nullable String folder, @DefaultValue Map<String, String> settings) {}
 
     /**
      * The properties under {@code kingcobra.replica}.
      *
      * @param id The replica's id. A replica needs it.
-     * @param key The name of the voting key, which is NAME.p12 in the key folder. The default is replica-ID.
+     * @param key The name of the voting key, which is NAME.p12 in the key folder. The default is replica-ID, or else a party's key replica.
      * @param data The folder of the log and the state. The default is replica-ID in the key folder.
      * @param listen The HOST:PORT to bind. The default is the port of the replica's address in the group.yaml.
      * @param tls The folder of tls.crt and tls.key. The default is a generated certificate.
@@ -105,19 +108,21 @@ public record KingCobraProperties(
      * @param services The names of the services to serve. The default is all typed services.
      * @param token The bearer token that callers must send. It has at least 16 characters.
      * @param sslBundle The name of the SSL bundle for HTTPS.
+     * @param relay Whether the gateway only relays requests that callers have signed with their own keys. It then takes no token.
      */
     public record HttpProperties(
             @DefaultValue("-1") int port,
             @DefaultValue("127.0.0.1") String address,
             @DefaultValue List<String> services,
             @Nullable String token,
-            @Nullable String sslBundle) {
+            @Nullable String sslBundle,
+            @DefaultValue("false") boolean relay) {
 
         /** The text leaves out the token. */
         @Override
         public String toString() {
             return "HttpProperties[port=" + port + ", address=" + address + ", services=" + services + ", sslBundle="
-                    + sslBundle + "]";
+                    + sslBundle + ", relay=" + relay + "]";
         }
     }
 }

@@ -44,8 +44,13 @@ final class NetworkConfiguration {
         String name = SetupException.required(
                 properties.client().key(),
                 "kingcobra.client.key",
-                "the name of a key file in " + config.keyFolder() + ", without .p12");
+                "the name of a key file in " + config.keyFolder() + ", without .p12 or .pub");
         return key(config, name, "kingcobra.client.key");
+    }
+
+    @Bean
+    GroupSettings kingcobraGroupSettings(GroupConfig config) {
+        return new GroupSettings(config.services());
     }
 
     private static Identity key(GroupConfig config, String name, String property) {
@@ -58,7 +63,7 @@ final class NetworkConfiguration {
     @ConditionalOnMissingBean
     ReplicaOptions kingcobraReplicaOptions(KingCobraProperties properties, GroupConfig config) {
         KingCobraProperties.ReplicaProperties replica = properties.replica();
-        String key = Optional.ofNullable(replica.key()).orElse("replica-" + replicaId(properties, config));
+        String key = Optional.ofNullable(replica.key()).orElse(config.keys().nameOfReplica(replicaId(properties, config)));
         ReplicaOptions.Builder options = ReplicaOptions.builder()
                 .identity(key(config, key, "kingcobra.replica.id, kingcobra.replica.key"))
                 .settings(ReplicaSettings.engine(properties.engine()));

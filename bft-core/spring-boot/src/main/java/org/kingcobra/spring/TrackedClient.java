@@ -1,5 +1,7 @@
 package org.kingcobra.spring;
 
+import org.kingcobra.bft.internal.runtime.Relay;
+
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -27,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The application's client. It reports each call for the meters, and lets the pending commands end before it closes. */
-final class TrackedClient implements Client {
+final class TrackedClient implements Client, Relay.Source {
     private static final Logger LOG = LoggerFactory.getLogger(TrackedClient.class);
 
     enum CallKind {
@@ -63,6 +65,11 @@ final class TrackedClient implements Client {
     /** The same client, for calls that neither count nor delay the stop. */
     Client untracked() {
         return client;
+    }
+
+    @Override
+    public Relay relay() {
+        return Relay.of(client);
     }
 
     void listen(CallListener listener) {

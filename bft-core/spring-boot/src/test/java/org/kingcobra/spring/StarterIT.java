@@ -1,5 +1,17 @@
 package org.kingcobra.spring;
 
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.http.HttpGateway;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.Consortium;
+import java.time.Instant;
+import org.kingcobra.bft.KeyFolder;
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.Backups;
+
+import org.springframework.web.bind.annotation.RequestBody;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -84,8 +96,8 @@ class StarterIT {
     @EnableAutoConfiguration
     static class OneService {
         @Bean
-        static Mount tally() {
-            return Services.mount(Tally::new);
+        static Mount tally(GroupSettings settings) {
+            return Services.mount(Tally::new, settings.values());
         }
     }
 
@@ -113,6 +125,23 @@ class StarterIT {
             IntStream.range(0, 100).forEach(each -> {
                 var unused = client.submit(new Tally.Add(100));
             });
+        }
+    }
+
+    @RestController
+    static class JsonCaller {
+        record Holdings(ClientId owner, Map<Digest, ByteString> files) {}
+
+        private final Client client;
+
+        JsonCaller(Client client) {
+            this.client = client;
+        }
+
+        @PostMapping("/holdings")
+        Holdings count(@RequestBody Holdings holdings) {
+            var unused = client.call(new Tally.Add(holdings.files().size()));
+            return holdings;
         }
     }
 
@@ -198,15 +227,17 @@ class StarterIT {
 
     /** A group of one replica, with the settings that {@code kingcobra init} writes. */
     private void createGroup() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        GroupConfig config = GroupConfig.create(folder, List.of(new Address("127.0.0.1", port)));
+        GroupConfig config = GroupConfig.create(folder, List.of(freeAddress()));
         Identity shop = Identities.generate();
         config.saveIdentity("shop", shop);
         config.withServices(Map.of("authority", hex(config.identity("authority"))))
                 .save(folder.resolve(GroupConfig.FILE_NAME));
+    }
+
+    private static Address freeAddress() throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return new Address("127.0.0.1", free.getLocalPort());
+        }
     }
 
     private static String hex(Identity identity) {
@@ -287,6 +318,67 @@ class StarterIT {
         awaitBroken(replica);
         awaitActuator(replica, "health/kingcobraReplica", "503 ", "'DOWN'");
         awaitActuator(client, "health/kingcobra", "503 ", "'DOWN'");
+    }
+
+    private String post(ApplicationContext application, String json) throws IOException, InterruptedException {
+        return send(web(application, "/holdings")
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'))));
+    }
+
+    @Test
+    void aControllerAnswersWithKeysAndRefusalsAsJson() throws IOException, InterruptedException {
+        ApplicationContext application = start(
+                "server.port=0 kingcobra.embedded.replicas=1 kingcobra.embedded.settings.tally.timesEach=5",
+                OneService.class,
+                JsonCaller.class);
+        String json = "{'owner':'" + "ab".repeat(32) + "','files':{'" + "cd".repeat(32) + "':'00ff'}}";
+
+        assertEquals("200 " + json, post(application, json));
+        assertEquals(5, application.getBean(Client.class).call(new Tally.Total()));
+        assertContains("400 ", post(application, "{'owner':'ab','files':{}}"));
+        String refusal = post(application, "{'files':{}}");
+        assertContains("409 ", refusal);
+        assertContains("'reason':'NOT_POSITIVE'", refusal);
+    }
+
+    @Test
+    void anApplicationRecoversWithItsOwnMountsAndKeepsItsRequestIds() throws IOException, InterruptedException {
+        String in = "kingcobra.embedded.replicas=1 kingcobra.embedded.folder=FOLDER/";
+        try (ConfigurableApplicationContext lost = start(in + "old", OneService.class)) {
+            assertEquals(7, RequestIds.call(lost.getBean(Client.class), "first", new Tally.Add(7)));
+            var unused = Backups.take(lost.getBean(ReplicaGroup.class), folder.resolve("backup"));
+        }
+
+        Backups.Recovery recovery = Backups.recover(
+                folder.resolve("backup"), 1, GroupOptions.in(folder.resolve("new")), Services.mount(Tally::new));
+        Files.copy(folder.resolve("old/application.p12"), folder.resolve("new/application.p12"));
+
+        assertEquals(List.of(), recovery.warnings());
+        Client client = start(in + "new", OneService.class).getBean(Client.class);
+        assertEquals(14, RequestIds.call(client, "second", new Tally.Add(7)));
+        assertEquals(7, RequestIds.call(client, "first", new Tally.Add(7)));
+    }
+
+    @Test
+    void aPartysReplicaFindsItsKeyAndTheSettingsAndRelays() throws IOException, InterruptedException {
+        KeyFolder keys = new KeyFolder(folder);
+        Identity party = Identities.generate();
+        Identity voter = Identities.generate();
+        keys.saveIdentity("authority", party);
+        keys.saveIdentity(KeyFolder.REPLICA, voter);
+        new Consortium(List.of(PartyCard.sign("acme", party, voter, freeAddress(), Instant.now())), 1)
+                .found(GroupConfig.Rules.usual(), Map.of("tally.timesEach", "3"), folder)
+                .save(folder.resolve(GroupConfig.FILE_NAME));
+
+        ApplicationContext application = start(
+                "kingcobra.mode=replica kingcobra.config=FOLDER/group.yaml kingcobra.client.key=authority"
+                        + " kingcobra.replica.id=0 kingcobra.http.port=0 kingcobra.http.relay=true",
+                OneService.class);
+
+        assertEquals(6, application.getBean(Client.class).call(new Tally.Add(2)));
+        assertContains("only relays", send(add("http", application, "first")));
+        assertContains(hex(voter), HttpGateway.trustFile(application.getBean(Client.class)));
     }
 
     /** An application without a web server, whose replica or embedded group fails after the start. */
@@ -404,6 +496,8 @@ class StarterIT {
         createGroup();
         String client = "kingcobra.mode=client kingcobra.config=FOLDER/group.yaml ";
         assertContains("kingcobra.client.key is missing", failure(client, NoService.class));
+        Files.writeString(folder.resolve("vault.pub"), "no key");
+        assertContains("vault.pub", failure(client + "kingcobra.client.key=vault", NoService.class));
         assertContains(
                 "would act as the authority",
                 failure(client + "kingcobra.client.key=authority kingcobra.http.port=0", NoService.class));

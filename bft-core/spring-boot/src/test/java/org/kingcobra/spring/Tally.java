@@ -17,10 +17,11 @@ public final class Tally {
 
     public Tally(Definition service) {
         ServiceMap<String, Long> totals = service.map("totals", String.class, Long.class);
+        long factor = Long.parseLong(service.groupSetting("tally.timesEach").orElse("1"));
         service.query(Total.class, query -> totals.getOrDefault("", 0L));
         service.command(Add.class, (add, call) -> {
             call.require(add.amount() > 0, Refusal.NOT_POSITIVE);
-            return totals.update("", 0L, total -> total + add.amount());
+            return totals.update("", 0L, total -> total + factor * add.amount());
         });
     }
 }

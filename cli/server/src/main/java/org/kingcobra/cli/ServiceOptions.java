@@ -1,5 +1,10 @@
 package org.kingcobra.cli;
 
+import java.io.InputStream;
+import java.net.URI;
+
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
@@ -37,6 +42,8 @@ public final class ServiceOptions {
     /** The examples that ship, such as {@code shop.Inventory}, need no more than their short names. */
     private static final String EXAMPLES = "org.kingcobra.";
 
+    private static final String BOOT_CLASSES = "BOOT-INF/classes/";
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -53,7 +60,7 @@ public final class ServiceOptions {
             paramLabel = "PATH",
             split = "${sys:path.separator}",
             description = "the jars and folders of the service classes and their libraries, as for java -cp; "
-                    + "FOLDER/* names all jars in a folder")
+                    + "FOLDER/* names all jars in a folder. A jar of Spring Boot brings its libraries")
     private List<String> classPath = new ArrayList<>();
 
     private final List<Mount> typed = new ArrayList<>();
@@ -173,12 +180,36 @@ public final class ServiceOptions {
             try {
                 for (Path path : expand(entry)) {
                     urls.add(path.toRealPath().toUri().toURL());
+                    urls.addAll(withinBootJar(path.toRealPath()));
                 }
             } catch (IOException e) {
                 throw new UsageException(SafeText.line("invalid --class-path: " + entry + " cannot be read"));
             }
         }
         return new URLClassLoader(urls.toArray(URL[]::new), ServiceOptions.class.getClassLoader());
+    }
+
+    /** The classes and libraries of a Spring Boot jar. No loader of the JDK reads a nested jar, so each gets a temporary copy. */
+    private static List<URL> withinBootJar(Path path) throws IOException {
+        List<URL> urls = new ArrayList<>();
+        if (Files.isRegularFile(path) && path.toString().endsWith(".jar")) {
+            try (ZipFile jar = new ZipFile(path.toFile())) {
+                if (jar.getEntry(BOOT_CLASSES) != null) {
+                    urls.add(URI.create("jar:" + path.toUri() + "!/" + BOOT_CLASSES).toURL());
+                }
+                for (ZipEntry library : jar.stream()
+                        .filter(entry -> entry.getName().startsWith("BOOT-INF/lib/") && !entry.isDirectory())
+                        .toList()) {
+                    Path copy = Files.createTempFile("kingcobra-", ".jar");
+                    copy.toFile().deleteOnExit();
+                    try (InputStream bytes = jar.getInputStream(library)) {
+                        Files.write(copy, bytes.readAllBytes());
+                    }
+                    urls.add(copy.toUri().toURL());
+                }
+            }
+        }
+        return urls;
     }
 
     private static List<Path> expand(String entry) throws IOException {

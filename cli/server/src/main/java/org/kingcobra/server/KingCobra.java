@@ -1,5 +1,7 @@
 package org.kingcobra.server;
 
+import org.kingcobra.cli.group.TrustCommand;
+
 import java.util.List;
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;
@@ -30,6 +32,7 @@ public final class KingCobra {
                     StatusCommand.class,
                     ClientCommand.class,
                     GatewayCommand.class,
+                    TrustCommand.class,
                     SchemaCommand.class,
                     VersionCommand.class),
             CommandGroup.of(

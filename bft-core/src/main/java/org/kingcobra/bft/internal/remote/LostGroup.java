@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.remote;
 
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import java.util.stream.Stream;
+
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,12 +39,12 @@ final class LostGroup {
     private final List<Mount> mounts;
 
     /** @param known its {@code group.yaml}; empty for an embedded group */
-    LostGroup(Path from, Optional<GroupConfig> known, List<Mount> mounts) throws IOException {
-        this.mounts = mounts;
+    LostGroup(Path from, Optional<GroupConfig> known, List<Mount> given) throws IOException {
         stored = new StoredGroup(
                 from,
                 known.map(GroupRecord::of).or(() -> GroupFolder.enclosingRecord(from)),
                 known.flatMap(GroupConfig::history));
+        mounts = withRequestIds(given, stored.group());
         try {
             old = stored.restore(mounts);
         } catch (MalformedStateException e) {
@@ -51,6 +54,17 @@ final class LostGroup {
             throw new IOException(old.source()
                     + " holds no certified batch with a state of the services: use another folder or backup");
         }
+    }
+
+    /** The Spring starter mounts request ids by itself, so an application's own mounts lack them. */
+    private static List<Mount> withRequestIds(List<Mount> given, GroupRecord group) {
+        boolean lacksThem = given.stream().noneMatch(mount -> mount.name().equals(IdempotencyService.NAME))
+                && group.services().stream().anyMatch(service -> service.name().equals(IdempotencyService.NAME));
+        return lacksThem
+                ? Stream.concat(given.stream(), Stream.of(IdempotencyService.mount(group.settings())))
+                        .sorted(Comparator.comparingInt(Mount::tag))
+                        .toList()
+                : given;
     }
 
     /** The longest chain that the state, the files or the group.yaml know. */

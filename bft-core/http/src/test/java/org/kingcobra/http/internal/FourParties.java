@@ -1,0 +1,94 @@
+package org.kingcobra.http.internal;
+
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.Consortium;
+import java.util.HashMap;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.http.HttpGateway;
+import java.nio.file.Path;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.Identity;
+import java.util.ArrayDeque;
+import org.kingcobra.bft.ReplicaOptions;
+import java.util.List;
+import org.kingcobra.bft.ReplicaServer;
+import java.util.Deque;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupConfig;
+import java.net.InetAddress;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Identities;
+import com.google.common.io.Closer;
+import java.io.IOException;
+import java.util.Map;
+import java.time.Instant;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import org.kingcobra.bft.Address;
+
+/** Four parties whose replicas run {@link Notes} on loopback. Each party's key is the well-known one of its name. */
+final class FourParties implements AutoCloseable {
+    static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
+
+    private static final List<String> NAMES = List.of("acme", "bank", "cargo", "depot");
+
+    final GroupConfig config;
+    final List<ReplicaServer> replicas = new ArrayList<>();
+    private final Deque<Runnable> closing = new ArrayDeque<>();
+    private final Map<String, Client> clients = new HashMap<>();
+
+    FourParties(Path folder) throws IOException {
+        List<PartyCard> cards = new ArrayList<>();
+        try (Closer held = Closer.create()) {
+            for (String name : NAMES) {
+                int port = held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress())).getLocalPort();
+                cards.add(PartyCard.sign(
+                        name, Identities.wellKnown(name), voter(name), new Address("127.0.0.1", port), Instant.now()));
+            }
+        }
+        config = new Consortium(cards, 3).found(GroupConfig.Rules.usual(), Map.of(), folder);
+        for (String name : NAMES) {
+            ReplicaOptions options = ReplicaOptions.builder().identity(voter(name)).build();
+            ReplicaServer replica = Replicas.join(config, replicas.size(), options, Notes.mounts());
+            replicas.add(replica);
+            closing.push(replica::crash);
+        }
+    }
+
+    private static Identity voter(String party) {
+        return Identities.wellKnown("the replica of " + party);
+    }
+
+    Client party(String name) {
+        return clients.computeIfAbsent(name, unused -> connect(Identities.wellKnown(name)));
+    }
+
+    Client connect(Identity key) {
+        Client client = Clients.connect(config, key, PATIENT);
+        closing.push(client::close);
+        return client;
+    }
+
+    /** A new key that the party has permitted. */
+    Identity keyOf(String party) {
+        Identity key = Identities.generate();
+        new GroupAuthority(party(party)).permit(key.id());
+        return key;
+    }
+
+    /** Starts a gateway, and returns its URL. */
+    String gateway(Client client, boolean isRelay, String... services) throws IOException {
+        HttpGateway gateway = HttpGateway.builder("127.0.0.1", 0)
+                .relay(isRelay)
+                .services(List.of(services))
+                .start(client);
+        closing.push(gateway::close);
+        return gateway.url();
+    }
+
+    @Override
+    public void close() {
+        closing.forEach(Runnable::run);
+    }
+}

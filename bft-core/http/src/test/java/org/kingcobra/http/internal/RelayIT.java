@@ -1,0 +1,246 @@
+package org.kingcobra.http.internal;
+
+import org.kingcobra.bft.RequestedOperation;
+import java.net.URI;
+import org.junit.jupiter.api.BeforeAll;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.Digest;
+import org.junit.jupiter.api.AfterAll;
+import java.net.Socket;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.http.HttpGateway;
+import java.nio.file.Path;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.Identity;
+import java.util.List;
+import org.kingcobra.bft.model.Decoded;
+import org.junit.jupiter.api.TestInstance;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.runtime.Relay;
+import java.time.Duration;
+import com.google.protobuf.ByteString;
+import java.net.InetAddress;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.Identities;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.charset.StandardCharsets;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.schema.RecordCodec;
+import java.io.IOException;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import java.util.function.Function;
+import java.util.Optional;
+import org.kingcobra.bft.ReplicaGroup;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Timeout;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+
+/** Callers of several parties, behind a relay that belongs to a third one. */
+@Timeout(600)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RelayIT {
+    private static final Notes.Look SECRET = new Notes.Look("acme", "safe");
+
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .build();
+    private FourParties group;
+    private Identity acme;
+    private Identity bank;
+    private Client carrier;
+    private String relay;
+    private long instances;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws IOException {
+        group = new FourParties(folder);
+        acme = group.keyOf("acme");
+        bank = group.keyOf("bank");
+        carrier = group.connect(group.keyOf("cargo"));
+        relay = group.gateway(carrier, true, "notes");
+        var unused = group.party("acme").call(new Notes.Put("safe", "secret"));
+    }
+
+    @AfterAll
+    void stop() {
+        group.close();
+    }
+
+    private static RequestedOperation command(Object request) {
+        return new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(request));
+    }
+
+    private static RequestedOperation read(ByteString query) {
+        return new RequestedOperation(CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, query));
+    }
+
+    private static RequestedOperation events(String party) {
+        ReadEvents query = new ReadEvents(
+                ReadEvents.Start.OLDEST, ReadEvents.Position.START, List.of(NamedRequest.topic(Notes.Note.class, party)));
+        return read(new NamedRequest(ReadEvents.nameFor("notes"), RecordCodec.of(ReadEvents.class).encode(query)).encode());
+    }
+
+    private ByteString signed(Identity key, RequestedOperation... operations) {
+        instances++;
+        return new EnvelopeSigner(carrier.groupId(), key, instances).sign(1, 1, List.of(operations));
+    }
+
+    private HttpResponse<byte[]> send(HttpRequest.Builder request) {
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()).join();
+    }
+
+    private HttpResponse<byte[]> get(String url) {
+        return send(HttpRequest.newBuilder(URI.create(url)));
+    }
+
+    private HttpResponse<byte[]> post(String gateway, ByteString envelope) {
+        return send(HttpRequest.newBuilder(URI.create(gateway + "/relay"))
+                .POST(HttpRequest.BodyPublishers.ofByteArray(envelope.toByteArray())));
+    }
+
+    private static void assertResponse(int status, String part, HttpResponse<byte[]> response) {
+        String body = new String(response.body(), StandardCharsets.UTF_8);
+        assertEquals(status, response.statusCode(), body);
+        assertTrue(body.contains(part), body);
+    }
+
+    private Reply relayed(ByteString envelope) {
+        HttpResponse<byte[]> response = post(relay, envelope);
+        assertResponse(200, "receipt", response);
+        Decoded<Proven> checked = ProofFile.verify(ByteString.copyFrom(response.body()), group.config.chain());
+        return assertInstanceOf(Proven.Answered.class, checked.toOptional().orElseThrow()).reply();
+    }
+
+    @Test
+    void aRelayedCallerReadsOnlyTheDataOfItsOwnParty() {
+        RequestedOperation look = read(NamedRequest.payloadOf(SECRET));
+
+        assertTrue(relayed(signed(acme, look)).text().contains("secret"));
+        assertTrue(relayed(signed(acme, events("acme"))).text().contains("secret"));
+        assertEquals("NOT_YOURS", relayed(signed(bank, look)).statusName());
+        assertEquals("NOT_A_READER", relayed(signed(bank, events("acme"))).statusName());
+        assertEquals("NOT_A_READER", relayed(signed(bank, events(""))).statusName());
+        assertEquals("NOT_A_READER", relayed(signed(bank, events("cargo"))).statusName());
+        assertFalse(relayed(signed(bank, events("bank"))).orThrow().text().contains("secret"));
+    }
+
+    @Test
+    void aGatewayThatSignsReadsOnlyTheDataOfItsOwnParty() throws IOException {
+        String foreign = group.gateway(group.connect(bank), false);
+        String look = "/notes/Look?party=acme&box=safe";
+
+        assertResponse(200, "secret", get(group.gateway(group.connect(acme), false) + look));
+        assertResponse(409, "NOT_YOURS", get(foreign + look));
+        assertResponse(403, "NOT_A_READER", get(foreign + "/notes/events/Note?subject=acme"));
+        assertResponse(403, "NOT_A_READER", get(foreign + "/notes/events?types=Note&subject=acme&after=oldest"));
+        assertResponse(403, "NOT_A_READER", get(foreign + "/notes/events/Note"));
+    }
+
+    @Test
+    void aGovernedCommandIsAcceptedFromAPartyAndForbiddenToItsClient() throws IOException {
+        Function<String, HttpResponse<byte[]>> censor =
+                gateway -> send(HttpRequest.newBuilder(URI.create(gateway + "/notes/Censor"))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"party\":\"acme\",\"box\":\"x\"}")));
+        RequestedOperation once =
+                command(new ExecuteOnce("id", NamedRequest.TAG, NamedRequest.payloadOf(new Notes.Censor("acme", "y"))));
+
+        assertResponse(202, "APPROVAL_RECORDED", censor.apply(group.gateway(group.party("bank"), false)));
+        assertResponse(403, "NOT_THE_AUTHORITY", censor.apply(group.gateway(carrier, false)));
+        assertEquals("APPROVAL_RECORDED", relayed(signed(Identities.wellKnown("bank"), once)).statusName());
+    }
+
+    @Test
+    void strangersForgeriesAndReplaysAreRefusedAndTheRelayGoesOn() {
+        Notes.Put put = new Notes.Put("replayed", "text");
+        ByteString spent = signed(bank, command(put));
+        ByteString forged = spent.substring(0, spent.size() - 64).concat(bank.sign(Digest.of(spent)));
+        ByteString early = new EnvelopeSigner(carrier.groupId(), bank).sign(1L << 60, 1L << 60, List.of(command(put)));
+
+        assertResponse(400, "INVALID_ENVELOPE", post(relay, forged));
+        assertTrue(relayed(spent).isDone());
+        for (int i = 0; i <= Relay.ENVELOPES_PER_KEY_MAX; i++) {
+            assertResponse(409, "NUMBER_SPENT", post(relay, spent));
+        }
+        assertResponse(409, "NUMBER_TOO_HIGH", post(relay, early));
+        assertResponse(400, "one operation", post(relay, signed(bank, command(put), command(put))));
+        assertResponse(403, "CLIENT_NOT_PERMITTED", post(relay, signed(Identities.generate(), command(put))));
+        assertResponse(
+                403,
+                "CLIENT_NOT_PERMITTED",
+                post(relay, signed(Identities.wellKnown("the replica of acme"), command(put))));
+
+        assertEquals(
+                new Notes.Note(bank.id(), "text", 2),
+                NamedRequest.answer(put, relayed(signed(bank, command(put)))).orThrow());
+        assertEquals(List.of(), carrier.faults());
+    }
+
+    @Test
+    void aRelayServesOnlyItsServicesAndNothingUnderItsOwnKey() throws IOException {
+        String other = group.gateway(carrier, true, "other", IdempotencyService.NAME);
+        RequestedOperation put = command(new Notes.Put("box", "text"));
+        RequestedOperation once = command(new ExecuteOnce("id", put.service(), put.payload()));
+        RequestedOperation twice = command(new ExecuteOnce("id", once.service(), once.payload()));
+        RequestedOperation byTag = new RequestedOperation(Notes.mounts()[1].tag(), put.payload());
+        RequestedOperation ofCore = new RequestedOperation(CoreCommands.TAG, AuthorityCommands.faultRecord());
+
+        for (RequestedOperation operation :
+                List.of(put, once, twice, byTag, ofCore, events("acme"), read(NamedRequest.payloadOf(SECRET)))) {
+            assertResponse(403, "NOT_SERVED", post(other, signed(acme, operation)));
+        }
+        assertResponse(404, "only relays", get(relay + "/notes/Look?party=cargo&box=safe"));
+        assertResponse(404, "only relays", get(relay + "/notes/events/Note?subject=cargo"));
+        assertThrows(IllegalArgumentException.class, HttpGateway.builder("0.0.0.0", 0).relay(true)::checkAccess);
+    }
+
+    @Test
+    void aStrangerThatWithholdsItsBodyHoldsNoCall() throws IOException {
+        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        try (HttpListener listener = new HttpListener(
+                        new RelayApi(carrier, List.of(), ended -> {}),
+                        new InetSocketAddress(loopback, 0),
+                        Optional.empty(),
+                        new HttpListener.Limits(3, 1, 1, Duration.ofMinutes(5)),
+                        warning -> {});
+                Socket stranger = new Socket(loopback, listener.port())) {
+            stranger.getOutputStream()
+                    .write("POST /relay HTTP/1.1\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n"
+                            .getBytes(StandardCharsets.UTF_8));
+            assertEquals("HTTP/1.1 100", new String(stranger.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+
+            assertResponse(200, "operation", get("http://127.0.0.1:" + listener.port() + "/relay"));
+        }
+    }
+
+    @Test
+    void anEmbeddedGroupRelaysWithoutOneReplica() throws IOException {
+        try (ReplicaGroup embedded =
+                        Replicas.embedded(4, GroupOptions.DEFAULT.withClient(FourParties.PATIENT), Notes.mounts());
+                HttpGateway gateway =
+                        HttpGateway.builder("127.0.0.1", 0).relay(true).start(embedded.client(bank))) {
+            ByteString envelope = new EnvelopeSigner(embedded.genesis().groupId(), acme)
+                    .sign(1, 1, List.of(command(new Notes.Put("box", "text"))));
+            embedded.crash(0);
+
+            assertResponse(200, "receipt", post(gateway.url(), envelope));
+            assertResponse(409, "NUMBER_SPENT", post(gateway.url(), envelope));
+        }
+    }
+}

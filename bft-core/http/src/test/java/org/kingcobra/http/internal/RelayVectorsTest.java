@@ -1,0 +1,259 @@
+package org.kingcobra.http.internal;
+
+import java.util.stream.IntStream;
+import java.util.HexFormat;
+import org.kingcobra.bft.internal.execution.CoseReceipt;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchEntry;
+import java.util.TreeMap;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.kingcobra.bft.model.Digest;
+import com.google.common.collect.ImmutableSortedMap;
+import java.nio.file.Path;
+import org.kingcobra.bft.model.Identity;
+import java.math.BigDecimal;
+import org.kingcobra.bft.CoreStatus;
+import com.google.common.collect.Lists;
+import java.util.List;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.Query;
+import java.nio.file.Files;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.model.Genesis;
+import java.time.Duration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.Identities;
+import java.util.LinkedHashMap;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.schema.RecordCodec;
+import java.io.IOException;
+import java.util.Map;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import java.time.Instant;
+import com.google.protobuf.ByteString;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+/** The published vectors are what this library writes and accepts. {@code -Dkingcobra.renew=true} writes them anew. */
+class RelayVectorsTest {
+    private static final Path FILE = Path.of("typescript", "vectors.json");
+    private static final ByteString SEED = ByteString.fromHex("07".repeat(32));
+    private static final Identity CALLER = Identities.fromSeed(SEED);
+    private static final long INSTANCE = -2;
+    private static final long NUMBER = 3_000_000;
+    private static final long MICROS = 1_800_000_000_000_000L;
+    private static final int BATCH = 300;
+    private static final ByteString RESULT = ByteString.copyFromUtf8("any result");
+    private static final Genesis GENESIS = new Genesis(
+            SEED, IntStream.range(0, 4).mapToObj(id -> replica(id).id()).toList(), Optional.of(replica(9).id()));
+    private static final ConfigurationChain FIRST = ConfigurationChain.of(GENESIS);
+
+    public enum Colour {
+        RED,
+        BLUE
+    }
+
+    public sealed interface Figure {}
+
+    public record Dot() implements Figure {}
+
+    public record Circle(double radius) implements Figure {}
+
+    public record Sample(
+            boolean flag,
+            int count,
+            long amount,
+            String text,
+            Colour colour,
+            ByteString data,
+            List<Long> numbers,
+            List<String> words,
+            Optional<Integer> maybe,
+            Figure shape,
+            Instant at,
+            Duration span,
+            BigDecimal price,
+            char letter)
+            implements Command<Long> {}
+
+    public record Find(ClientId owner) implements Query<Long> {}
+
+    private final ObjectMapper json = new ObjectMapper();
+    private final ObjectNode all = json.createObjectNode();
+
+    private static Identity replica(int number) {
+        return Identities.wellKnown("replica " + number);
+    }
+
+    private static String hex(ByteString bytes) {
+        return HexFormat.of().formatHex(bytes.toByteArray());
+    }
+
+    @Test
+    void theVectorsAreThoseOfTheLibrary() throws IOException {
+        ApiSchema.Builder schema = new ApiSchema.Builder();
+        Optional<RecordCodec<?>> answer = Optional.of(RecordCodec.of(Long.class));
+        schema.add("samples", ApiSchema.Kind.COMMAND, 1, RecordCodec.of(Sample.class), answer);
+        schema.add("samples", ApiSchema.Kind.QUERY, 1, RecordCodec.of(Find.class), answer);
+        ObjectNode trust = (ObjectNode)
+                json.readTree(TrustFile.of(FIRST.groupId(), FIRST.groupId(), FIRST.newest(), schema.build()));
+        trust.remove("statuses"); // A new status changes no vector.
+        all.put("seed", hex(SEED)).put("result", hex(RESULT)).set("trust", trust);
+        addReceipts(addRequests());
+        ArrayNode roots = all.putArray("roots");
+        IntStream.rangeClosed(1, 20).forEach(count -> roots.add(hex(new MerkleTree(entries(count)).root().bytes())));
+
+        String text = all.toPrettyString() + "\n";
+        if (Boolean.getBoolean("kingcobra.renew")) {
+            Files.writeString(FILE, text);
+        }
+        assertEquals(json.readTree(text), json.readTree(FILE.toFile()), "Clients in other languages rely on " + FILE);
+    }
+
+    private static List<ByteString> entries(int count) {
+        return IntStream.range(0, count).mapToObj(i -> ByteString.copyFrom(new byte[] {(byte) i})).toList();
+    }
+
+    private static Sample zero() {
+        return new Sample(false, 0, 0, "", Colour.RED, ByteString.EMPTY, List.of(), List.of(), Optional.empty(), new Dot(),
+                Instant.EPOCH, Duration.ZERO, BigDecimal.ZERO, '\0');
+    }
+
+    private static Sample full() {
+        return new Sample(true, -1, Long.MIN_VALUE, Character.toString(0xFEFF) + Character.toString(0x1F40D), Colour.BLUE,
+                ByteString.fromHex("00"), List.of(0L, Long.MAX_VALUE), List.of("", "a"), Optional.of(0), new Circle(0.5),
+                Instant.ofEpochMilli(-1_500), Duration.ofMillis(-1_500), new BigDecimal("1.50"), 'x');
+    }
+
+    /** Returns the first envelope. */
+    private ByteString addRequests() throws IOException {
+        ObjectNode command = addValue(full(), """
+                {"flag":true,"count":-1,"amount":"-9223372036854775808","text":"\\ufeff\\ud83d\\udc0d","colour":"BLUE",
+                 "data":"00","numbers":["0","9223372036854775807"],"words":["","a"],"maybe":0,
+                 "shape":{"Circle":{"radius":0.5}},"at":{"seconds":"-2","nanos":500000000},
+                 "span":{"seconds":"-1","nanos":-500000000},"price":"1.50","letter":"x"}""");
+        addValue(zero(), """
+                {"flag":false,"count":0,"amount":"0","text":"","colour":"RED","data":"","numbers":[],"words":[],
+                 "maybe":null,"shape":{"Dot":{}},"at":{"seconds":"0","nanos":0},"span":{"seconds":"0","nanos":0},
+                 "price":"0","letter":"\\u0000"}""");
+        Find find = new Find(CALLER.id());
+        ObjectNode query = addValue(find, "{\"owner\":\"" + hex(CALLER.id().key()) + "\"}");
+
+        command.putObject("requestId").put("id", "order-17").put("firstSentMicros", MICROS);
+        RecordCodec<ExecuteOnce> codec = RecordCodec.of(ExecuteOnce.class);
+        ExecuteOnce once = new ExecuteOnce("order-17", NamedRequest.TAG, NamedRequest.payloadOf(full()), "", MICROS);
+        ByteString first =
+                addEnvelope(query, CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, NamedRequest.payloadOf(find)));
+        addEnvelope(command, NamedRequest.TAG, new NamedRequest(codec.name(), codec.encode(once)).encode());
+        addEnvelope(json.createObjectNode(), CoreCommands.TAG, HostCommand.newBuilder().setSeating(true).build().toByteString());
+        return first;
+    }
+
+    private ObjectNode addValue(Object value, String text) throws IOException {
+        RecordCodec<Object> codec = RecordCodec.ofValue(value);
+        ObjectNode vector = all.withArray("values").addObject().put("name", codec.name());
+        vector.set("value", json.readTree(text));
+        return vector.put("bytes", hex(codec.encode(value))).deepCopy();
+    }
+
+    private ByteString addEnvelope(ObjectNode vector, int service, ByteString payload) {
+        ByteString bytes = sign(service, payload);
+        all.withArray("envelopes")
+                .add(vector.put("instance", Long.toUnsignedString(INSTANCE)).put("number", NUMBER).put("bytes", hex(bytes)));
+        return bytes;
+    }
+
+    private static ByteString sign(int service, ByteString payload) {
+        return new EnvelopeSigner(FIRST.groupId(), CALLER, INSTANCE)
+                .sign(NUMBER, NUMBER, List.of(new RequestedOperation(service, payload)));
+    }
+
+    /** Key 4 replaces key 0, key 5 stands by, and the authority gets a name. */
+    private static ConfigurationChain changed(Map<Integer, Integer> endorsingKeys) {
+        Map<Integer, Configuration.Member> members = new TreeMap<>(FIRST.newest().members());
+        members.put(0, new Configuration.Member(replica(4).id(), "acme.example:7000", true, false, "acme"));
+        members.put(4, Configuration.Member.standby(replica(5).id(), ""));
+        ClientId party = replica(9).id();
+        Configuration next = new Configuration(
+                1, members, Optional.of(new Authority(List.of(party), 1, ImmutableSortedMap.of(party, "acme"))));
+        SortedMap<Integer, ByteString> signatures = new TreeMap<>();
+        endorsingKeys.forEach((id, key) -> signatures.put(id, replica(key).sign(FIRST.statement(next))));
+        return FIRST.trusting(List.of(new ChainLink(next, signatures)));
+    }
+
+    private void addReceipts(ByteString envelope) {
+        Answered done = new Answered(envelope, CoreStatus.DONE, ByteString.EMPTY);
+        ConfigurationChain changed = changed(Map.of(1, 1, 2, 2, 3, 3));
+        Map<String, ByteString> files = new LinkedHashMap<>();
+        files.put("a quorum", done.file(FIRST, 0, 1, 2));
+        files.put("a quorum after a change of keys", done.file(changed, 4, 1, 2));
+        files.put("two signers", done.file(FIRST, 0, 1));
+        files.put("one signer twice", done.file(FIRST, 0, 1, 1));
+        files.put("a stranger", done.file(FIRST, 4, 1, 2));
+        files.put("a standby", done.file(changed, 5, 1, 2));
+        files.put("a retired key", done.file(changed, 0, 1, 2));
+        files.put("a change that two have endorsed", done.file(changed(Map.of(1, 1, 2, 2)), 4, 1, 2));
+        files.put("a change with a forged endorsement", done.file(changed(Map.of(0, 4, 1, 1, 2, 2)), 4, 1, 2));
+        files.put("another history", new Answered(envelope, CoreStatus.DONE, SEED).file(FIRST, 0, 1, 2));
+        files.put("another request", new Answered(sign(1, SEED), CoreStatus.DONE, ByteString.EMPTY).file(FIRST, 0, 1, 2));
+        files.put("put off", new Answered(envelope, CoreStatus.AHEAD, ByteString.EMPTY).file(FIRST, 0, 1, 2));
+        files.forEach((name, file) -> {
+            boolean isValid = ProofFile.verify(file, FIRST)
+                    .toOptional()
+                    .filter(proven -> proven instanceof Proven.Answered answered
+                            && answered.history().equals(FIRST.groupId())
+                            && hex(file).contains(hex(envelope)))
+                    .isPresent();
+            assertEquals(name.startsWith("a quorum"), isValid, name);
+            all.withArray("receipts").addObject().put("name", name).put("valid", isValid).put("file", hex(file));
+        });
+    }
+
+    /** The last of three entries of a batch. */
+    private record Answered(ByteString envelope, CoreStatus status, ByteString history) {
+        ByteString file(ConfigurationChain chain, int... signers) {
+            boolean isDone = status == CoreStatus.DONE;
+            EnvelopeReply.Builder reply = EnvelopeReply.newBuilder()
+                    .setClient(CALLER.id().key())
+                    .setInstance(INSTANCE)
+                    .setFirstOperation(NUMBER)
+                    .addResults(OperationResult.newBuilder().setEffective(isDone).setStatus(status.code()).setResult(RESULT));
+            ByteString leaf = Leaf.newBuilder().setReply(reply).build().toByteString();
+            BatchEntry entry = new BatchEntry(FIRST.groupId().bytes(), BATCH, Digest.of(envelope).bytes(), MICROS, leaf);
+            MerkleTree tree = new MerkleTree(List.of(SEED, RESULT, entry.encode()));
+            Attestation batch = Attestation.newBuilder()
+                    .setGroup(FIRST.groupId().bytes())
+                    .setSequence(BATCH)
+                    .setChainHead(SEED)
+                    .setRoot(tree.root().bytes())
+                    .setHistory(history)
+                    .setLeafCount(3)
+                    .build();
+            List<ByteString> path = Lists.transform(tree.path(2), Digest::bytes);
+            List<CoseReceipt> receipts = IntStream.of(signers)
+                    .mapToObj(RelayVectorsTest::replica)
+                    .map(key -> new CoseReceipt(key.id(), batch, 2, path, key.sign(CoseReceipt.signedBytes(key.id(), batch))))
+                    .toList();
+            return ProofFile.of(ProofFile.Kind.RECEIPT, chain, CoseReceipt.fileParts(envelope, entry, receipts)).encode();
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package org.kingcobra.http.internal;
+
+import org.junit.jupiter.api.TestInstance;
+import java.io.BufferedReader;
+import org.kingcobra.bft.membership.Authority;
+import java.io.File;
+import org.junit.jupiter.api.BeforeAll;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.verify.Proven;
+import java.nio.file.Files;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.verify.ProofFile;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.http.HttpGateway;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import com.google.common.io.Closer;
+import org.junit.jupiter.api.Test;
+import java.io.IOException;
+import java.util.List;
+import com.google.protobuf.ByteString;
+import com.google.common.base.Splitter;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+import org.junit.jupiter.api.Timeout;
+
+/** Builds the TypeScript client, and runs it in Node.js and Chromium behind a gateway that tampers. */
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TypeScriptClientIT {
+    private static final Path SOURCES = Path.of("typescript");
+    private static final String STORY = """
+            without a permit: NoAnswerError, CLIENT_NOT_PERMITTED
+            own key: true, count 1
+            Java verifies the receipt: DONE
+            change-request: NoAnswerError, INVALID_ENVELOPE; count 1, after a repeat 2
+            change-answer: NoAnswerError, the receipt is invalid: a signature does not cover its answer; count 3, after a repeat 3
+            replay-request: NoAnswerError, NUMBER_SPENT; count 4, after a repeat 4
+            replay-answer: NoAnswerError, the receipt is invalid: it answers another request; count 4, after a repeat 5
+            invent-refusal: NoAnswerError, NOT_YOURS; count 6, after a repeat 6
+            stale query: NoAnswerError, the receipt is invalid: it answers another request
+            lose-answer: count 7
+            false-number: count 8
+            20 at once: count 28
+            refusal: EMPTY: write something, final true
+            foreign query: RefusedError, NOT_YOURS
+            foreign events: RefusedError, NOT_A_READER
+            events: in order true, resumed with 28 29
+            """;
+
+    private final Closer closer = Closer.create();
+    private Path folder;
+    private FourParties group;
+    private String gateway;
+
+    /** The trust file is older than the group's configuration, so the client must follow the chain. */
+    @BeforeAll
+    void build(@TempDir Path temporary) throws IOException, InterruptedException {
+        folder = temporary;
+        copy("package.json", "package-lock.json", "tsconfig.json", "vectors.json", "src", "test");
+        run(program("npm"), "ci", "--ignore-scripts", "--no-audit", "--no-fund");
+        run(program("node"), "node_modules/typescript/bin/tsc");
+        group = new FourParties(Files.createDirectory(folder.resolve("group")));
+        closer.register(group::close);
+        Files.writeString(folder.resolve("trust.json"), HttpGateway.trustFile(group.party("acme")));
+        Authority old = group.config.chain().newest().authority().orElseThrow();
+        Authority unanimous = new Authority(old.keys(), 4, old.parties());
+        for (String party : List.of("acme", "bank")) {
+            GroupAuthority authority = new GroupAuthority(group.party(party));
+            assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> authority.transferTo(unanimous));
+        }
+        assertEquals(1, new GroupAuthority(group.party("cargo")).transferTo(unanimous).number());
+        gateway = group.gateway(group.connect(group.keyOf("bank")), true, "notes");
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        closer.close();
+    }
+
+    @Test
+    void theClientPassesTheVectors() throws IOException, InterruptedException {
+        run(program("node"), "--test", "test/vectors.test.mjs");
+    }
+
+    @Test
+    void nodeRefusesAllTampering() throws IOException {
+        assertStory("");
+    }
+
+    @Test
+    void chromiumRefusesAllTampering() throws IOException {
+        assertStory(program("chromium-headless-shell", "chromium", "chromium-browser"));
+    }
+
+    private void assertStory(String browser) throws IOException {
+        Process node = start(program("node"), "test/tamper.mjs", "trust.json", gateway, browser);
+        StringBuilder story = new StringBuilder();
+        try (BufferedReader reports = node.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = reports.readLine(); line != null; line = reports.readLine()) {
+                story.append(handle(line));
+                node.getOutputStream().write('\n');
+                node.getOutputStream().flush();
+            }
+        }
+        assertEquals(STORY, story.toString(), Files.readString(folder.resolve("errors")));
+    }
+
+    /** Does what a report asks for, and returns its part of the story. */
+    private String handle(String report) {
+        String argument = report.substring(report.indexOf(' ') + 1);
+        if (report.startsWith("permit ")) {
+            new GroupAuthority(group.party("acme")).permit(new ClientId(ByteString.fromHex(argument)));
+            return "";
+        } else if (report.startsWith("receipt ")) {
+            return ProofFile.verify(ByteString.fromHex(argument), group.config.chain())
+                    .match(
+                            proven -> "Java verifies the receipt: " + ((Proven.Answered) proven).reply().statusName() + "\n",
+                            reason -> reason + "\n");
+        }
+        return report + "\n";
+    }
+
+    private void copy(String... names) throws IOException {
+        for (String name : names) {
+            try (Stream<Path> files = Files.walk(SOURCES.resolve(name))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, folder.resolve(SOURCES.relativize(file)));
+                }
+            }
+        }
+    }
+
+    private static String program(String... names) {
+        String path = System.getenv().getOrDefault("PATH", "");
+        return Stream.of(names)
+                .flatMap(name -> Splitter.on(File.pathSeparator).splitToStream(path).map(bin -> Path.of(bin, name)))
+                .filter(Files::isExecutable)
+                .map(Path::toString)
+                .findFirst()
+                .orElseGet(() -> abort("this test needs " + String.join(" or ", names) + " on the PATH"));
+    }
+
+    private Process start(String... command) throws IOException {
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectError(folder.resolve("errors").toFile())
+                .start();
+        closer.register(() -> {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        });
+        return process;
+    }
+
+    private void run(String... command) throws IOException, InterruptedException {
+        Process process = start(command);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output + Files.readString(folder.resolve("errors")));
+    }
+}

@@ -1,0 +1,55 @@
+package org.kingcobra.spring;
+
+import java.io.IOException;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+
+/** Each {@link HexForm} as a value and as a map's key, for Jackson 2, which Spring Boot 3.5 uses. */
+final class Jackson2Hex extends SimpleModule {
+    Jackson2Hex() {
+        super("kingcobra");
+        HexForm.ALL.forEach(this::add);
+    }
+
+    private <T> void add(HexForm<T> form) {
+        addSerializer(form.type(), new JsonSerializer<T>() {
+            @Override
+            public void serialize(T value, JsonGenerator json, SerializerProvider context) throws IOException {
+                json.writeString(form.print(value));
+            }
+        });
+        addKeySerializer(form.type(), new JsonSerializer<T>() {
+            @Override
+            public void serialize(T value, JsonGenerator json, SerializerProvider context) throws IOException {
+                json.writeFieldName(form.print(value));
+            }
+        });
+        addDeserializer(form.type(), new JsonDeserializer<T>() {
+            @Override
+            public T deserialize(JsonParser json, DeserializationContext context) throws IOException {
+                return parse(form, context.readValue(json, String.class), context);
+            }
+        });
+        addKeyDeserializer(form.type(), new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) throws IOException {
+                return parse(form, key, context);
+            }
+        });
+    }
+
+    private static <T> T parse(HexForm<T> form, String text, DeserializationContext context) throws IOException {
+        try {
+            return form.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw context.weirdStringException(text, form.type(), "expected hexadecimal digits: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package org.kingcobra.bft.internal.replica;
+
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.RequestedOperation;
+import java.util.Optional;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.Identities;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import java.util.List;
+import com.google.protobuf.ByteString;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+
+class RelayOffersTest {
+    private static final Identity CALLER = Identities.wellKnown("caller");
+    private static final ClientInstance RELAY = new ClientInstance(Identities.wellKnown("relay").id(), 1);
+    private static final ClientInstance OTHER = new ClientInstance(Identities.wellKnown("other").id(), 1);
+    private static final ByteString ENVELOPE = new EnvelopeSigner(Digest.of(ByteString.EMPTY), CALLER)
+            .sign(1, 1, List.of(new RequestedOperation(1, ByteString.EMPTY)));
+
+    private final RelayOffers offers = new RelayOffers();
+
+    private void offer(ClientInstance relay, ByteString envelope, ClientId signer) {
+        offers.add(relay, LinkRelayOffer.newBuilder().setDigest(Digest.of(envelope).bytes()).setClient(signer.key()).build());
+    }
+
+    private List<ClientInstance> answer(ByteString request, Digest... putOff) {
+        Optional<ClientInstance> caller = Optional.of(new ClientInstance(CALLER.id(), 0));
+        return offers.take(new Execution.Answer(caller, Optional.empty(), ByteString.EMPTY, request, 1), List.of(putOff));
+    }
+
+    @Test
+    void onlyTheExecutionOfTheOfferedBytesIsAnsweredAndOnlyOnce() {
+        Digest digest = Digest.of(ENVELOPE);
+        offer(RELAY, ENVELOPE, CALLER.id());
+        offer(OTHER, ByteString.copyFromUtf8("a guess"), CALLER.id());
+
+        assertEquals(List.of(), answer(digest.bytes(), digest), "put off");
+        assertEquals(List.of(), answer(ByteString.EMPTY), "recalled");
+        assertEquals(List.of(RELAY), answer(digest.bytes()));
+        assertEquals(List.of(), answer(digest.bytes()));
+    }
+
+    @Test
+    void anEnvelopeCannotEnterUnderThePermitOfAnotherKey() {
+        offer(RELAY, ENVELOPE, CALLER.id());
+        assertFalse(offers.expects(OTHER, ENVELOPE));
+
+        offer(OTHER, ENVELOPE, OTHER.client());
+
+        assertFalse(offers.expects(OTHER, ENVELOPE));
+        assertTrue(offers.expects(RELAY, ENVELOPE));
+    }
+
+    @Test
+    void aFloodDropsOnlyTheOffersOfItsOwnKey() {
+        offer(RELAY, ENVELOPE, CALLER.id());
+        offer(OTHER, ENVELOPE, CALLER.id());
+
+        for (int i = 0; i < RelayOffers.OFFERS_PER_KEY_MAX; i++) {
+            offer(new ClientInstance(OTHER.client(), i), ByteString.copyFromUtf8("flood " + i), CALLER.id());
+        }
+
+        assertEquals(List.of(RELAY), answer(Digest.of(ENVELOPE).bytes()));
+    }
+}
