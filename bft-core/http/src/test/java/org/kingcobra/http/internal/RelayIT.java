@@ -212,7 +212,7 @@ class RelayIT {
 
     @Test
     void aStrangerThatWithholdsItsBodyHoldsNoCall() throws IOException {
-        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        InetAddress loopback = InetAddress.getLoopbackAddress();
         try (HttpListener listener = new HttpListener(
                         new RelayApi(carrier, List.of(), ended -> {}),
                         new InetSocketAddress(loopback, 0),
