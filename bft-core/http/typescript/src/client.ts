@@ -19,14 +19,15 @@ export class RefusedError extends Error {
   constructor(
     readonly reason: string,
     explanation: string,
-    /** Whether every attempt under the request id gets this answer. Otherwise another attempt can have an effect. */
+    /** Whether every attempt under the request id gets this answer. Otherwise the effect is unknown. */
     readonly isFinal: boolean,
     /** Whether changes remain nevertheless, as those of a recorded approval do. */
     readonly effective: boolean,
     readonly receipt: Bytes,
     readonly requestId?: RequestId,
   ) {
-    super(explanation ? `${reason}: ${explanation}` : reason);
+    const doubt = requestId && !isFinal ? " (an earlier or later attempt under this id may have an effect)" : "";
+    super((explanation ? `${reason}: ${explanation}` : reason) + doubt);
   }
 }
 
@@ -182,6 +183,9 @@ export class Client {
   async #execute(command: Operation, given?: RequestId): Promise<Proven> {
     if (!this.#trust.entries.some(entry => entry.name === EXECUTE_ONCE)) {
       throw new TypeError("the group has no request ids, so no command can be repeated safely: mount them");
+    } else if (given != null && !(given.firstSentMicros > 0)) {
+      // Without a time, a gateway could run a held attempt again after the id has expired.
+      throw new TypeError("expected as request id the object of 'await client.requestId()'");
     }
     const requestId = given ?? (await this.requestId());
     const { reply: outer, file } = await this.#order(once(command, requestId), requestId);

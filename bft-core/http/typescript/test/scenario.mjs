@@ -38,6 +38,8 @@ export async function run({ trust, honest, dishonest, box }, report) {
 
   const refusal = await failure(client.call("Put", { box, text: "" }));
   await report(`refusal: ${refusal.message}, final ${refusal.isFinal}`);
+  await report(`used id: ${(await failure(client.call("Put", put, refusal.requestId))).message}`);
+  await report(`id without a time: ${(await failure(client.call("Put", put, { id: "x", firstSentMicros: 0 }))).name}`);
   await report(`foreign query: ${why(await failure(client.call("Look", { party: "bank", box })))}`);
   await report(`foreign events: ${why(await failure(client.follow(["Note"], { subject: "bank" }).next()))}`);
 

@@ -35,6 +35,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.schema.RecordCodec;
 import java.io.IOException;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import java.util.function.Function;
 import java.util.Optional;
 import org.kingcobra.bft.ReplicaGroup;
@@ -190,6 +192,23 @@ class RelayIT {
                 new Notes.Note(bank.id(), "text", 2),
                 NamedRequest.answer(put, relayed(signed(bank, command(put)))).orThrow());
         assertEquals(List.of(), carrier.faults());
+    }
+
+    /** Replicas would drop it in every round, and charge the relay. */
+    @Test
+    void anEnvelopeWhoseKeyReplicasCannotFindIsRefused() throws IOException {
+        ByteString emptyGroupField = ByteString.fromHex("7b7c");
+        ByteString body = SignedEnvelope.parseFrom(signed(bank, command(new Notes.Put("padded", "text"))))
+                .getBody()
+                .concat(emptyGroupField);
+        ByteString padded = SignedEnvelope.newBuilder()
+                .setBody(body)
+                .setSignature(bank.sign(EnvelopeCheck.signedDigest(body)))
+                .build()
+                .toByteString();
+
+        assertTrue(Relay.of(carrier).check(padded).toOptional().isEmpty());
+        assertResponse(400, "padding", post(relay, padded));
     }
 
     @Test

@@ -26,6 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import org.junit.jupiter.api.Timeout;
 
 /** Builds the TypeScript client, and runs it in Node.js and Chromium behind a gateway that tampers. */
@@ -47,6 +48,8 @@ class TypeScriptClientIT {
             false-number: count 8
             20 at once: count 28
             refusal: EMPTY: write something, final true
+            used id: ID_USED_FOR_ANOTHER_REQUEST (an earlier or later attempt under this id may have an effect)
+            id without a time: TypeError
             foreign query: RefusedError, NOT_YOURS
             foreign events: RefusedError, NOT_A_READER
             events: in order true, resumed with 28 29
@@ -61,6 +64,8 @@ class TypeScriptClientIT {
     @BeforeAll
     void build(@TempDir Path temporary) throws IOException, InterruptedException {
         folder = temporary;
+        Process version = start(program("node"), "-e", "process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)");
+        assumeTrue(version.waitFor() == 0, "this test needs Node.js 20 or later");
         copy("package.json", "package-lock.json", "tsconfig.json", "vectors.json", "src", "test");
         run(program("npm"), "ci", "--ignore-scripts", "--no-audit", "--no-fund");
         run(program("node"), "node_modules/typescript/bin/tsc");

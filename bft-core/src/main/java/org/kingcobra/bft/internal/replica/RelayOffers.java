@@ -16,6 +16,8 @@ import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.primitives.Ints;
+import java.util.Optional;
 
 /**
  * The envelopes that clients have offered to relay to one replica. An answer is routed by the envelope's digest, which only a
@@ -47,12 +49,13 @@ public final class RelayOffers {
                 : Verdict.OPEN;
     }
 
-    /** Keeps an offer that was judged open. */
+    /** Keeps an offer that was judged open. In a full table, a key above an equal share displaces its own offer. */
     public synchronized void add(ClientInstance relay, LinkRelayOffer open) {
         Offer offer = new Offer(open.getDigest(), relay, new ClientId(open.getClient()));
         byRelay.put(relay.client(), offer);
         byDigest.put(offer.digest(), offer);
-        dropBeyond(OFFERS_PER_KEY_MAX, byRelay.get(relay.client()));
+        int share = byRelay.size() > OFFERS_MAX ? OFFERS_MAX / byRelay.keySet().size() : OFFERS_MAX;
+        dropBeyond(Ints.constrainToRange(share, 1, OFFERS_PER_KEY_MAX), byRelay.get(relay.client()));
         dropBeyond(OFFERS_MAX, byRelay.values());
     }
 
@@ -65,12 +68,17 @@ public final class RelayOffers {
     }
 
     /** Whether the relay has an open offer for these bytes, and they name the key that was judged. */
-    public synchronized boolean expects(ClientInstance relay, ByteString envelope) {
-        return byDigest.get(Digest.of(envelope).bytes()).stream()
-                .filter(offer -> offer.relay().equals(relay))
-                .findFirst()
+    public boolean expects(ClientInstance relay, ByteString envelope) {
+        return find(relay, Digest.of(envelope))
                 .filter(offer -> EnvelopeCheck.names(envelope, offer.signer()))
                 .isPresent();
+    }
+
+    /** The replica's thread takes this lock for each answer, so no envelope is hashed under it. */
+    private synchronized Optional<Offer> find(ClientInstance relay, Digest digest) {
+        return byDigest.get(digest.bytes()).stream()
+                .filter(offer -> offer.relay().equals(relay))
+                .findFirst();
     }
 
     /** On an answer: end the offers of its envelope, and return their relays. An envelope that was put off keeps them. */

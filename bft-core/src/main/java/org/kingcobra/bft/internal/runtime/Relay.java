@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.internal.client.ClientCore;
 import java.util.Map;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
@@ -104,8 +105,9 @@ public final class Relay {
                 .match(
                         envelope -> envelope.operations().size() == 1
                                         && Routing.of(bytes).isEmpty()
+                                        && EnvelopeCheck.names(bytes, envelope.client())
                                 ? Decoded.valid(envelope)
-                                : Decoded.invalid("expected one operation, and no leader"),
+                                : Decoded.invalid("expected one operation, no leader, and no padding"),
                         Decoded::invalid);
     }
 

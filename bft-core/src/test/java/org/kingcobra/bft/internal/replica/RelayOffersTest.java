@@ -60,6 +60,18 @@ class RelayOffersTest {
     }
 
     @Test
+    void aFloodUnderManyKeysSparesAModestRelay() {
+        offer(RELAY, ENVELOPE, CALLER.id());
+        for (int i = 0; i < 40 * RelayOffers.OFFERS_PER_KEY_MAX; i++) {
+            ClientId key = new ClientId(Digest.hasher().add(i % 20).digest().bytes());
+            offer(ClientInstance.sole(key), ByteString.copyFromUtf8("flood " + i), CALLER.id());
+        }
+
+        assertEquals(List.of(RELAY), answer(Digest.of(ENVELOPE).bytes()));
+        assertEquals(List.of(), answer(Digest.of(ByteString.copyFromUtf8("flood 22000")).bytes()));
+    }
+
+    @Test
     void aFloodDropsOnlyTheOffersOfItsOwnKey() {
         offer(RELAY, ENVELOPE, CALLER.id());
         offer(OTHER, ENVELOPE, CALLER.id());
