@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.log;
 
+import java.util.TreeSet;
+import java.util.Set;
+
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -35,7 +38,8 @@ final class Recovery {
     private final NavigableSet<Long> files;
     private final TreeMap<Long, ReadSegment> readable = new TreeMap<>();
     private final List<LogRecord> records = new ArrayList<>();
-    private final TreeMap<Long, Long> segments = new TreeMap<>();
+    private final Set<Long> decided = new TreeSet<>();
+private final TreeMap<Long, Long> segments = new TreeMap<>();
     private final TreeMap<RecordTopic, LogRecord> newest = new TreeMap<>();
     private Optional<String> loss = Optional.empty();
     private final long marked;
@@ -84,7 +88,7 @@ final class Recovery {
 
     Result read() {
         if (readable.isEmpty()) {
-            Optional<Recovered.Snapshot> snapshot = snapshots.readBest(Cut.NONE);
+            Optional<Recovered.Snapshot> snapshot = snapshots.readBest(Cut.NONE, sequence -> true);
             boolean wasSynced = marked > 0 || snapshot.isPresent() || loss.isPresent();
             return nothing(
                     wasSynced ? Damage.DAMAGED : Damage.EMPTY,
@@ -94,7 +98,7 @@ final class Recovery {
         Optional<Long> begin = latest().map(segment -> segment.header().begin());
         begin.ifPresentOrElse(this::readFrom, () -> lose("the first segment of its log is missing or damaged"));
         Optional<Recovered.Snapshot> snapshot =
-                snapshots.readBest(last.map(end -> end.header().cut()).orElse(Cut.NONE));
+                snapshots.readBest(last.map(end -> end.header().cut()).orElse(Cut.NONE), sequence -> loss.isPresent() || decided.contains(sequence));
         return loss.isPresent() ? nothing(Damage.DAMAGED, loss.get(), snapshot) : intact(begin.orElseThrow(), snapshot);
     }
 
@@ -195,6 +199,7 @@ final class Recovery {
             return 0;
         }
         records.add(entry.get());
+if (entry.get() instanceof LogRecord.Decided decision) { decided.add(decision.decision().sequence()); }
         Retention.Need need = Retention.of(entry.get());
         need.topic().ifPresent(topic -> newest.put(topic, entry.get()));
         return need.sequence();

@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.log;
 
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
+
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -242,19 +245,20 @@ final class SnapshotFiles {
     /**
      * The snapshot to start from: the newest intact one that the log continues. Snapshots share most pages of their maps. If
      * none is intact and the log does not reach back to the genesis, it is the one that has lost the fewest of those.
-     */
-    Optional<Recovered.Snapshot> readBest(Recovered.Cut cut) {
-        Optional<Recovered.Snapshot> best = Optional.empty();
-        for (long sequence : sequences().descendingSet()) {
-            int lostMax = best.map(known -> known.lostPages().size() - 1)
-                    .orElse(cut.equals(Recovered.Cut.NONE) ? 0 : Integer.MAX_VALUE);
-            if (lostMax >= 0 && (best.isEmpty() || sequence >= cut.sequence())) {
-                Optional<Recovered.Snapshot> found =
-                        read(sequence).filter(each -> each.lostPages().size() <= lostMax);
-                best = found.isPresent() ? found : best;
-            }
-        }
-        best.ifPresent(chosen -> {
+     *
+ * @param isDecided whether the log can execute this batch again. It has a gap before a state that was fetched
+ */
+Optional<Recovered.Snapshot> readBest(Recovered.Cut cut, LongPredicate isDecided) {
+Optional<Recovered.Snapshot> best = Optional.empty();
+for (long sequence : sequences().descendingSet()) {
+  int lostMax = best.map(known -> known.lostPages().size() - 1).orElse(Integer.MAX_VALUE);
+  if (lostMax >= 0 && (best.isEmpty() || (sequence >= cut.sequence() && leadsTo(best.get(), sequence, isDecided)))) {
+    Optional<Recovered.Snapshot> found = read(sequence).filter(each -> each.lostPages().size() <= lostMax);
+    best = found.isPresent() ? found : best;
+  }
+}
+best = best.filter(chosen -> chosen.lostPages().isEmpty() || !cut.equals(Recovered.Cut.NONE) || !leadsTo(chosen, 0, isDecided));
+best.ifPresent(chosen -> {
             newest = chosen.state().pages();
             sequences()
                     .headSet(chosen.sequence(), true)
@@ -264,7 +268,9 @@ final class SnapshotFiles {
         return best;
     }
 
-    /** One snapshot, unless it has lost its head or a page that is needed to restore it. Its pages stay on the disk. */
+    private static boolean leadsTo(Recovered.Snapshot later, long from, LongPredicate isDecided) { return LongStream.rangeClosed(from + 1, later.sequence()).allMatch(isDecided); }
+
+/** One snapshot, unless it has lost its head or a page that is needed to restore it. Its pages stay on the disk. */
     Optional<Recovered.Snapshot> read(long sequence) {
         List<Frame> head = frames(name(sequence));
         return ownHeader(head).flatMap(header -> read(sequence, header, head));

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.log;
 
+import java.util.stream.LongStream;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -78,14 +80,19 @@ class PageFilesTest extends LogScene {
     @Test
     void anOlderSnapshotIsBetterThanOneThatNeedsPeers() {
         live();
-        checkpoint(10, stored("a", 100));
-        checkpoint(20, stored("b", 100));
+        checkpoint(10, stored("a", 100)); LongStream.rangeClosed(11, 20).forEach(sequence -> append(Entries.decided(sequence))); checkpoint(20, stored("b", 100));
         storage.flipBit(last(LogFiles.PAGES), 50);
         assertEquals(10, recover().snapshot().orElseThrow().sequence());
     }
 
     @Test
-    void pagesWithoutSpaceStayReadableAndStopTheVotes() {
+void aFetchedSnapshotStaysBecauseTheLogDoesNotLeadToIt() {
+live(); checkpoint(10, stored("a", 100)); checkpoint(20, stored("b", 100));
+storage.flipBit(last(LogFiles.PAGES), 50);
+assertEquals(20, recover().snapshot().orElseThrow().sequence());
+}
+
+@Test void pagesWithoutSpaceStayReadableAndStopTheVotes() {
         live();
         storage.setFreeBytes(5_000);
         List<Page> pages =
