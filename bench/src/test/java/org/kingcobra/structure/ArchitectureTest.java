@@ -68,7 +68,8 @@ class ArchitectureTest {
                     + " bft.crypto bft.internal.client bft.internal.replica sim.. advice.. demo.. workload.. planted.. "
                     + "picture.. " + SERVICES)
             .and(not(in(
-                    "sim.junit.. sim.live.. bft.internal.wire mac.wire request.internal request.typed court.client")));
+                    "sim.junit.. sim.live.. bft.internal.wire mac.wire request.internal request.typed court.client")))
+            .or(called("ChainPoint Stretch StretchIndex HoleFilling SignedHead"));
 
     /** The files under the pure log, and the thread that writes them. */
     private static final String REAL_FILES =
@@ -101,14 +102,15 @@ class ArchitectureTest {
             log: bft message order state wire
             execution: bft crypto membership message order pool schema state store typed wire
             client: bft crypto execution membership message typed wire
-            testing: bft crypto execution membership message schema service state verify wire
+            testing: bft crypto execution history membership message schema service state verify wire
             replica: bft crypto execution log membership message order pool state transfer wire
             backup: bft crypto execution log membership message state transfer wire
             verify: backup bft crypto execution idempotency log membership message schema wire
+            history: backup bft crypto execution membership message order state transfer wire
             net: bft crypto wire
-            runtime: backup bft client crypto execution log membership message net order pool replica state transfer verify wire
+            runtime: backup bft client crypto execution history log membership message net order pool replica state transfer verify wire
             embedded: bft client crypto execution membership net replica runtime state
-            remote: backup bft client crypto embedded execution log membership message net order replica runtime signer state wire
+            remote: backup bft client crypto embedded execution history log membership message net order replica runtime signer state wire
             bftsmart: bft client crypto embedded execution membership replica runtime
             """;
 

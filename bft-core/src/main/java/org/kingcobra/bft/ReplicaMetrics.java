@@ -117,7 +117,9 @@ public interface ReplicaMetrics {
         /** Standbys that are listed and not convicted, whether or not they run. */
         STANDBYS,
         /** How many more convicted voters standbys may replace before the authority must resume that. */
-        REPLACEMENTS_LEFT
+        REPLACEMENTS_LEFT,
+        /** The batches in the newest hole of its history folder. It is 0 if no hole is known, or it keeps no history. */
+        HISTORY_MISSING_BATCHES
     }
 
     /** The kinds of misbehaviour that this replica has seen of a peer. Only the first can convince others. */

@@ -20,6 +20,7 @@ public final class ReplicaOptions {
     private final Optional<Identity> identity;
     private final Optional<Address> listen;
     private final Optional<Path> tls;
+    private final Optional<Path> history;
     private final EngineSettings settings;
     private final ConnectionLimits limits;
 
@@ -29,6 +30,7 @@ public final class ReplicaOptions {
         identity = builder.identity;
         listen = builder.listen;
         tls = builder.tls;
+    history = builder.history;
         settings = builder.settings;
         limits = builder.limits;
     }
@@ -68,6 +70,11 @@ public final class ReplicaOptions {
         return tls;
     }
 
+    /** The folder in which the replica keeps all batches; empty if it keeps none. */
+    public Optional<Path> history() {
+        return history;
+    }
+
     /** The replica's timeouts and format version. */
     public EngineSettings settings() {
         return settings;
@@ -103,6 +110,11 @@ public final class ReplicaOptions {
         return toBuilder().tls(newTls).build();
     }
 
+    /** A copy with {@link Builder#history}. */
+    public ReplicaOptions withHistory(Path newHistory) {
+        return toBuilder().history(newHistory).build();
+    }
+
     /** A copy with {@link Builder#settings}. */
     public ReplicaOptions withSettings(EngineSettings newSettings) {
         return toBuilder().settings(newSettings).build();
@@ -120,6 +132,7 @@ public final class ReplicaOptions {
         private Optional<Identity> identity = Optional.empty();
         private Optional<Address> listen = Optional.empty();
         private Optional<Path> tls = Optional.empty();
+    private Optional<Path> history = Optional.empty();
         private EngineSettings settings = EngineSettings.DEFAULT;
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
 
@@ -131,6 +144,7 @@ public final class ReplicaOptions {
             identity = options.identity;
             listen = options.listen;
             tls = options.tls;
+    history = options.history;
             settings = options.settings;
             limits = options.limits;
         }
@@ -174,6 +188,15 @@ public final class ReplicaOptions {
          */
         public Builder tls(Path newTls) {
             tls = Optional.of(newTls);
+            return this;
+        }
+
+        /**
+         * Keeps every batch for ever in this folder, and fetches missing ones from peers that do the same. By default a replica
+         * forgets a batch after some checkpoints. See docs/how-to/audit-the-history.md.
+         */
+        public Builder history(Path newHistory) {
+            history = Optional.of(newHistory);
             return this;
         }
 

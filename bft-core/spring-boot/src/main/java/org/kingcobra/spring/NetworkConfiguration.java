@@ -64,6 +64,7 @@ final class NetworkConfiguration {
                 .settings(ReplicaSettings.engine(properties.engine()));
         Optional.ofNullable(replica.data()).map(Path::of).ifPresent(options::data);
         Optional.ofNullable(replica.tls()).map(Path::of).ifPresent(options::tls);
+        Optional.ofNullable(replica.history()).map(Path::of).ifPresent(options::history);
         Optional.ofNullable(replica.listen())
                 .map(text -> SetupException.checked("kingcobra.replica.listen", () -> Address.parse(text)))
                 .ifPresent(options::listen);

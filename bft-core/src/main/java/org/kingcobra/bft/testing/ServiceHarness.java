@@ -1,5 +1,12 @@
 package org.kingcobra.bft.testing;
 
+import org.kingcobra.bft.GroupConfig;
+import java.io.IOException;
+import org.kingcobra.bft.internal.history.HistoryReplay;
+import java.nio.file.Path;
+import static com.google.common.base.Preconditions.checkState;
+
+import org.kingcobra.bft.membership.Configuration;
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
@@ -87,10 +94,41 @@ public final class ServiceHarness {
     private final List<Listener> listeners = new ArrayList<>();
     private boolean expectsFailures;
 
+    /** The real group whose history this harness has replayed. */
+    private final Optional<GroupConfig> replayed;
+
     private ServiceHarness(Genesis genesis, List<Mount> mounts) {
         this.genesis = genesis;
         this.mounts = mounts;
         executor = new BatchExecutor(genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), mounts);
+        replayed = Optional.empty();
+    }
+
+    private ServiceHarness(GroupConfig group, List<Mount> mounts, BatchExecutor executor) {
+        this.genesis = group.genesis();
+        this.mounts = mounts;
+        this.executor = executor;
+        replayed = Optional.of(group);
+    }
+
+    /**
+     * A harness in the state that a real group had after a batch (docs/how-to/audit-the-history.md). It verifies the history, and
+     * executes it again. Afterwards it verifies no signature, so a test can {@link #impersonate} any caller. It gives no receipts,
+     * and its {@link #events} and {@link #failures} begin empty.
+     *
+     * @param history the folder of {@code ReplicaOptions.history()}
+     * @param lastBatch the last one to execute; {@link Long#MAX_VALUE} for all
+     * @param mounts all of the group's services, in a release that runs every version up to that batch
+     * @throws IOException if a batch is missing, altered or unproven, or the services give other results than the group did
+     * @throws IllegalArgumentException if the batch is negative
+     */
+    public static ServiceHarness replay(Path history, GroupConfig group, long lastBatch, Mount... mounts) throws IOException {
+        checkArgument(lastBatch >= 0, "expected a batch from 0, got %s", lastBatch);
+        HistoryReplay.Result result = HistoryReplay.run(List.of(history), group, List.of(mounts), lastBatch, new HistoryReplay.Listener() {});
+        if (result.shortfall().isPresent()) {
+            throw new IOException(result.shortfall().get());
+        }
+        return new ServiceHarness(result.group(), List.of(mounts), result.executor());
     }
 
     /**
@@ -177,6 +215,16 @@ public final class ServiceHarness {
         return client(identity(name));
     }
 
+    /**
+     * A client that calls under a real caller's public key, with that caller's permit and party.
+     *
+     * @throws IllegalStateException unless this harness comes from {@link #replay}
+     */
+    public Client impersonate(ClientId caller) {
+        checkState(replayed.isPresent(), "expected a harness from replay: this one verifies signatures, so use client");
+        return client(new Keyless(caller));
+    }
+
     /** Signs one operation with the identity's next number, orders it alone and executes it. */
     public Reply execute(Identity signer, int service, ByteString payload) {
         return executeTogether(signer, service, List.of(payload)).get(0);
@@ -193,7 +241,7 @@ public final class ServiceHarness {
     }
 
     private ByteString sign(Identity signer, int service, List<ByteString> payloads) {
-        long first = operationCounts.getOrDefault(signer.id(), 0L) + 1;
+        long first = replayed.isPresent() ? executor.firstFreeOperation(signer.id()) : operationCounts.getOrDefault(signer.id(), 0L) + 1;
         operationCounts.put(signer.id(), first + payloads.size() - 1);
         List<RequestedOperation> operations = payloads.stream()
                 .map(payload -> new RequestedOperation(service, payload))
@@ -218,6 +266,7 @@ public final class ServiceHarness {
 
     /** The harness is a group of one replica, whose signature is a quorum. */
     private Receipt<ByteString> receipt(ByteString envelope) {
+        checkState(replayed.isEmpty(), "a replayed group gives no receipts, because the harness lacks its replicas' keys");
         Execution execution = apply(List.of(envelope));
         Reply reply = deliver(execution).get(0);
         ByteString attestation = SignedReplies.attestation(genesis, 0, execution);
@@ -282,7 +331,17 @@ public final class ServiceHarness {
      * on the way see that moment, as after an outage.
      */
     public Reply advanceTo(long epochMicros) {
-        return execute(REPLICA, CoreCommands.TAG, CoreCommands.clockReading(epochMicros));
+        return executeAsVoters(CoreCommands.clockReading(epochMicros));
+    }
+
+    /** Orders a command of each voter in one batch. Returns the first reply that is no success, or else the last. */
+    private Reply executeAsVoters(ByteString command) {
+        Configuration current = executor.configuration();
+        List<ByteString> envelopes = current.voters().stream()
+                .<Identity>map(id -> replayed.isPresent() ? new Keyless(current.key(id).orElseThrow()) : REPLICA)
+                .map(voter -> sign(voter, CoreCommands.TAG, List.of(command)))
+                .toList();
+        return orderTogether(envelopes).stream().reduce((one, next) -> one.isDone() ? next : one).orElseThrow();
     }
 
     /**
@@ -308,7 +367,7 @@ public final class ServiceHarness {
      */
     public void switchTo(int tag, int version) {
         ByteString announcement = executor.announcementUpTo(each -> each == tag ? version : versionInForce(each));
-        execute(REPLICA, CoreCommands.TAG, announcement).orThrow();
+        executeAsVoters(announcement).orThrow();
         checkArgument(
                 versionInForce(tag) == version,
                 "expected a later version of a mounted service, got version %s of tag %s",
@@ -360,7 +419,9 @@ public final class ServiceHarness {
      * whose code does not fit the versions in force.
      */
     public ServiceHarness restoredCopy(Mount... release) {
-        ServiceHarness copy = new ServiceHarness(genesis, List.of(release));
+        List<Mount> next = List.of(release);
+        ServiceHarness copy = replayed.map(group -> new ServiceHarness(group, next, HistoryReplay.executorOf(group, next)))
+                .orElseGet(() -> new ServiceHarness(genesis, next));
         try {
             copy.executor.restore(executor.snapshot());
         } catch (MalformedStateException e) {
@@ -383,6 +444,14 @@ public final class ServiceHarness {
             return Leaf.parseFrom(leaf);
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError("the executor's own leaf must parse", e);
+        }
+    }
+
+    /** A real caller or replica, whose private key a test lacks. */
+    private record Keyless(ClientId id) implements Identity {
+        @Override
+        public ByteString sign(ByteString message) {
+            return ByteString.EMPTY;
         }
     }
 

@@ -40,9 +40,9 @@ public final class ProgressPrinter {
     }
 
     /** Draws a bar in place of the last one. The last step erases it. */
-    public void bar(String unit, int done, int total) {
+    public void bar(String unit, long done, long total) {
         if (watched && clockNanos.getAsLong() - startNanos >= QUIET_NANOS) {
-            int filled = (int) ((long) BAR_COLUMNS * done / total);
+            int filled = (int) (BAR_COLUMNS * done / total);
             String bar = "[" + "#".repeat(filled) + "-".repeat(BAR_COLUMNS - filled) + "] " + unit + " " + done + " of "
                     + total;
             err.print((done < total ? bar : " ".repeat(bar.length())) + "\r");

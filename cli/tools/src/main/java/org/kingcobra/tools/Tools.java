@@ -1,5 +1,7 @@
 package org.kingcobra.tools;
 
+import org.kingcobra.cli.history.HistoryCommand;
+
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;
 import org.kingcobra.cli.console.ConsoleCommand;
@@ -20,6 +22,7 @@ public final class Tools {
             CommandGroup.of("See a group at work", ConsoleCommand.class, DemoCommand.class),
             CommandGroup.of(
                     "Analyse data",
+                    HistoryCommand.class,
                     FuseCommand.class,
                     FlowCommand.class,
                     ExportCommand.class,

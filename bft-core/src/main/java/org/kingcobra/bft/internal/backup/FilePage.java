@@ -1,5 +1,9 @@
 package org.kingcobra.bft.internal.backup;
 
+import java.util.TreeMap;
+import java.util.Map;
+import org.kingcobra.bft.state.ArchiveStore;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
@@ -71,6 +75,32 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
                 throw new UncheckedIOException(
                         "cannot write a temporary file (" + e + "): name a folder with space in java.io.tmpdir", e);
             }
+        }
+    }
+
+    /** Keeps each archive file that a reader's replay writes as one page. */
+    static final class ScratchFiles implements ArchiveStore {
+        private final PageStore pages;
+        private final Map<Digest, Page> files = new TreeMap<>();
+
+        ScratchFiles(PageStore pages) {
+            this.pages = pages;
+        }
+
+        @Override
+        public void put(Digest root, ByteString file) {
+            files.computeIfAbsent(root, unused -> pages.put(Page.of(ByteString.copyFrom(file.asReadOnlyByteBuffer()))));
+        }
+
+        @Override
+        public ByteString read(Digest root, int offset, int length) {
+            Page file = files.get(root);
+            return file == null ? ByteString.EMPTY : ArchiveStore.slice(file.bytes(), offset, length);
+        }
+
+        @Override
+        public void quarantine(Digest root) {
+            files.remove(root);
         }
     }
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.backup;
 
+import org.kingcobra.bft.internal.execution.Envelope;
+
 import com.google.common.base.Joiner;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
@@ -284,18 +286,8 @@ public final class StoredGroup {
         Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(candidate.history());
         // Unlike a replica, this reader verifies each envelope. A command that a whole quorum has forged shows as a
         // difference.
-        BatchExecutor host = BatchExecutor.upgradable(
-                        genesis,
-                        new EnvelopeCheck(
-                                genesis.groupId(),
-                                Ed25519.fastest(),
-                                group.rules().envelopeBytesMax()),
-                        mounts,
-                        GroupRecord.hostRules(group.rules()),
-                        Ed25519.fastest())
-                .inHistory(candidate.history());
+        BatchExecutor host = newExecutor(group, candidate.history(), new EnvelopeCheck(genesis.groupId(), Ed25519.fastest(), group.rules().envelopeBytesMax()), mounts);
         host.archive().keepIn(new FoundFiles(host.archive()));
-        host.archive().keepPagesIn(new FilePage.Scratch());
         StoredHistory.Contents contents = candidate.contents().get();
         long membership = 0;
         if (candidate.extent().checkpoint() > 0) {
@@ -336,6 +328,15 @@ public final class StoredGroup {
         return new Restored(host, candidate.source(), Membership.configurationOf(membership), differing);
     }
 
+    /** An executor at a group's genesis, for a reader. Its pages and archive files go to a temporary file. */
+    public static BatchExecutor newExecutor(GroupRecord group, Digest history, Envelope.EnvelopeReader envelopes, List<Mount> mounts) {
+        BatchExecutor executor = BatchExecutor.upgradable(group.genesis(), envelopes, mounts, GroupRecord.hostRules(group.rules()), Ed25519.fastest()).inHistory(history);
+        FilePage.Scratch scratch = new FilePage.Scratch();
+        executor.archive().keepPagesIn(scratch);
+        executor.archive().keepIn(new FilePage.ScratchFiles(scratch));
+        return executor;
+    }
+
     /** Retired keys may have leaked. They must not bring in other configurations, and with them another authority. */
     private void requireKnownChain(ConfigurationChain stated) throws MalformedStateException {
         ConfigurationChain known = group.chain();
@@ -362,12 +363,13 @@ public final class StoredGroup {
         return snapshot;
     }
 
-    /** The first intact copy of each archive file. The files that a replay creates stay in memory. */
+    /** The first intact copy of each archive file. The files that a replay creates go to the archive's previous store. */
     private final class FoundFiles implements ArchiveStore {
-        private final ArchiveStore made = new ArchiveStore.OnHeap();
+        private final ArchiveStore made;
         private final LoadingCache<Digest, ByteString> found;
 
         FoundFiles(Archive archive) {
+            made = archive.store();
             found = CacheBuilder.newBuilder()
                     .concurrencyLevel(1)
                     .maximumSize(CACHED_FILES)

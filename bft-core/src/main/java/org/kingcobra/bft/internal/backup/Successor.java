@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.backup;
 
+import org.kingcobra.bft.GroupConfig;
+
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -41,15 +43,26 @@ public final class Successor {
     public Successor(BatchExecutor old, GroupRecord group, long clockMicros) {
         this.group = group;
         this.old = old;
-        // Sequences continue, because services have stored them. The gap keeps new operation numbers above the old
-        // ones.
-        long interval = group.rules().checkpointInterval();
-        long sequence = (old.sequence() + Limits.LAG_BATCHES + interval) / interval * interval;
+        long sequence = firstSequence(old.sequence(), group.rules());
         state = old.handOver(group.genesis(), GroupRecord.hostRules(group.rules()), sequence, clockMicros);
         digest = Snapshot.manifest(state, Snapshot.index(state.pages(), TransferSettings.DEFAULT.chunkBytes()))
                 .digest();
         signers = Membership.first(group.chain(), Ed25519.fastest());
         slot = signers.slot(0, sequence);
+    }
+
+    /**
+     * The sequence of a successor's first state. Sequences continue, because services have stored them. The gap keeps new operation
+     * numbers above the old ones.
+     */
+    public static long firstSequence(long recovered, GroupConfig.Rules rules) {
+        long interval = rules.checkpointInterval();
+        return (recovered + Limits.LAG_BATCHES + interval) / interval * interval;
+    }
+
+    /** The state of the first checkpoint. */
+    public StateImage state() {
+        return state;
     }
 
     /** The digest by which a succession names the old state. The chain head covers only commands and answers. */

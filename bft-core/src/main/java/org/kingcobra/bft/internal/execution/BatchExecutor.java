@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
+import org.kingcobra.bft.Requester;
+
 import static org.kingcobra.bft.model.Invariants.check;
 import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
@@ -671,10 +673,21 @@ public final class BatchExecutor {
         CoreState next = new CoreState(successor, env.journal, rules);
         next.inherit(env.state, Limits.operationMax(sequence), clockMicros);
         FrozenState state = new FrozenState(
-                first, Digest.hasher().add(successor.groupId()).add(chainHead).digest());
+                first, headOfSuccessor(successor.groupId(), chainHead));
         next.space.addTo(state);
         env.services.spaces().forEach(space -> space.addTo(state));
         return state.image();
+    }
+
+    /** The chain head with which a successor group begins. */
+    public static Digest headOfSuccessor(Digest successor, Digest recoveredHead) {
+        return Digest.hasher().add(successor).add(recoveredHead).digest();
+    }
+
+    /** A key with its party, for reading as with {@link #service}. */
+    public Requester requester(ClientId key) {
+        env.journal.work().start(Long.MAX_VALUE);
+        return env.state.permitted.requester(key);
     }
 
     /** A sequence at which the two executors have executed different batches; empty if none is known. */

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
+import org.kingcobra.bft.internal.history.HistoryKeeper;
+
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -102,6 +104,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private final Startup startup;
 
     private final ReplicaDisk disk;
+    private final Optional<Path> historyFolder;
     private final UnaryOperator<Links> wrapper;
     private final ReplicaClocks clock;
     private final NetworkThreads threads =
@@ -139,7 +142,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             TlsContexts tls,
             BootFile boots,
             UnaryOperator<Links> wrapper,
-            EngineSettings engine) {
+            ReplicaOptions options) {
+        this.historyFolder = options.history();
         this.wrapper = wrapper;
         Transport.Settings settings = new Transport.Settings(
                 "replica " + member.replicaId(),
@@ -153,7 +157,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
         this.disk = setup.disk();
         this.startup = new Startup(boots.settings(), boots.record(), new StartupIo());
-        this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT.withSettings(engine));
+        this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT.withSettings(options.settings()));
     }
 
     static ReplicaServer join(
@@ -180,7 +184,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                     tls,
                     new BootFile(data, startupSettings(config, member, setup)),
                     wrapper,
-                    options.settings());
+                    options);
             server.start(address);
             return server;
         } catch (IOException e) {
@@ -294,6 +298,14 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                 clock.reportNowUnlessClosed();
             }
             clock.onTimer(System.nanoTime());
+        }
+    }
+
+    private void keepHistory(Path folder, Digest history) {
+        try {
+            replica.keepHistory(new HistoryKeeper(folder, endpoint.config, history, new HistoryLinks(endpoint)));
+        } catch (IOException e) {
+            throw new GroupStartException("replica " + id() + " cannot keep its history in " + folder + " (" + e + "): name a writable folder of its own", e);
         }
     }
 
@@ -483,6 +495,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                 }
                 replica.stop(failure.orElse("it was closed"));
             }
+            replica.historyKeeper().ifPresent(HistoryKeeper::close);
             endpoint.client().ifPresent(GroupClient::close);
             workers.close();
         } finally {
@@ -573,6 +586,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         public void start(Digest history) {
             foreignPeers = startup.foreignPeers();
             replica.replies().enter(history);
+            historyFolder.filter(unused -> replica.historyKeeper().isEmpty()).ifPresent(folder -> keepHistory(folder, history));
             clock.beforeStart();
             replica.start();
             replica.awaitReplay();

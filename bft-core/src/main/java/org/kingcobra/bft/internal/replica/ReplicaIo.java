@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.replica;
 
+import org.kingcobra.bft.internal.transfer.Snapshot;
+
 import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -30,6 +32,12 @@ public interface ReplicaIo {
     default Execution execute(DecidedBatch batch, Supplier<Execution> execution) {
         return execution.get();
     }
+
+    /** Comes before {@link #executed}, for a shell that keeps the whole history. */
+    default void chained(Message.Decided decided, Digest previousHead, Execution execution) {}
+
+    /** A quorum has signed this replica's own state. After this call the log may lose the batches up to it. */
+    default void certified(Snapshot snapshot) {}
 
     /** A batch was executed, so the shell answers its clients. */
     void executed(DecidedBatch batch, Execution execution);

@@ -596,6 +596,7 @@ public final class ReplicaNode {
         Digest previousHead = executor.chainHead();
         Execution execution = io.execute(batch, () -> apply(batch));
         answers.add(previousHead, execution);
+        io.chained(new Message.Decided(effect.decision(), effect.batch()), previousHead, execution);
         io.executed(batch, execution);
         log.ifPresent(ReplicaLog::writeSlice);
         onStateChanged();
@@ -655,6 +656,7 @@ public final class ReplicaNode {
      * a later checkpoint.
      */
     private void keep(Snapshot snapshot) {
+        io.certified(snapshot);
         transfer.keep(snapshot);
         order.setStateBytes(
                 (long) snapshot.state().pages().size() * config.transfer().chunkBytes());

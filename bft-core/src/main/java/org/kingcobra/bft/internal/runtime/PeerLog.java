@@ -76,7 +76,7 @@ public final class PeerLog {
         }
     }
 
-    void suspect(int peer, String why) {
+    public void suspect(int peer, String why) {
         monitor.note(peer, Conduct.SUSPICION);
         log.warn("replica {} distrusts replica {}: {}", replicaId, peer, why);
     }

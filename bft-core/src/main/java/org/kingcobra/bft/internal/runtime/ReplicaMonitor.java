@@ -226,6 +226,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         LOG.warn("replica {} {}", replicaId, what);
     }
 
+    public void historyLacks(long batches) {
+        set(Level.HISTORY_MISSING_BATCHES, batches);
+    }
+
     void diverged(long sequence) {
         add(Count.DIVERGENCES, 1);
         LOG.error(

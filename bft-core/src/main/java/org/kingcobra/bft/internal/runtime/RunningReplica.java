@@ -1,5 +1,9 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.internal.history.HistoryKeeper;
+
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.Comparators;
@@ -110,6 +114,7 @@ public final class RunningReplica implements ReplicaHandle {
     private volatile ReplicaSetup setup;
     private volatile @Nullable Loop loop;
     private volatile @Nullable GroupClient client;
+    private volatile Optional<HistoryKeeper> keeper = Optional.empty();
     private volatile String stopReason = "";
     private volatile Runnable stopListener = () -> {};
     private volatile boolean hasServedClient;
@@ -192,6 +197,15 @@ public final class RunningReplica implements ReplicaHandle {
         setup = mounts.map(setup::withMounts).orElse(setup);
         start();
         awaitReplay();
+    }
+
+    /** From now on each executed batch goes to this history. The caller closes it after the replica's stop. */
+    public void keepHistory(HistoryKeeper opened) {
+        keeper = Optional.of(opened);
+    }
+
+    public Optional<HistoryKeeper> historyKeeper() {
+        return keeper;
     }
 
     /** Makes the next start set the files aside. The reason is a clause that can follow "because". */
@@ -312,6 +326,11 @@ public final class RunningReplica implements ReplicaHandle {
      * @param requester the id of the replica whose key asks, or {@link #AUTHORITY}
      */
     public CompletableFuture<BackupResponse> answerBackup(int requester, BackupRequest request) {
+        if (request.hasBatches()) {
+            return keeper.map(kept -> kept.answer(requester, request.getBatches()))
+                    .orElseGet(() -> CompletableFuture.completedFuture(ByteString.EMPTY))
+                    .thenApply(batches -> BackupResponse.newBuilder().setNumber(request.getNumber()).setBatches(batches).build());
+        }
         CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
         boolean isAsked = afterInputs(node -> {
             BackupResponse.Builder response = node.answerBackup(requester, request, nowMicros());
@@ -863,6 +882,16 @@ public final class RunningReplica implements ReplicaHandle {
             network.flush(); // Peers may need this replica's vote for the same batch.
             monitor.executing(batch);
             return ServiceThread.callFromOrdinary(replicaId, batch, execution);
+        }
+
+        @Override
+        public void chained(Message.Decided decided, Digest previousHead, Execution execution) {
+            keeper.ifPresent(kept -> kept.writer().append(decided, previousHead, execution));
+        }
+
+        @Override
+        public void certified(Snapshot snapshot) {
+            keeper.ifPresent(kept -> kept.writer().certify(snapshot, node.configurations()));
         }
 
         @Override

@@ -1,5 +1,12 @@
 package org.kingcobra.bft.internal.replica;
 
+import org.kingcobra.bft.internal.execution.AgreedTime;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.List;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.GroupSize;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,5 +38,29 @@ class ClockScheduleTest {
         assertTrue(schedule.isDue(100, 2 * NOON, IDLE, false));
         schedule.reported(100, 2 * NOON);
         assertFalse(schedule.isDue(200, 2 * NOON + 100, IDLE, false));
+    }
+
+    /** Four replicas look at their clocks every 50 ms, each at another moment. The last one's clock is off. */
+    @ParameterizedTest
+    @CsvSource({"0, -1", "0, 0", "0, 1", "0, 2", "0, 3", "700, -1", "-700, -1", "3600000, 3", "-3600000, 0"})
+    void aRestingGroupKeepsItsTimeFreshWithFewerThan76000ReadingsADay(long offsetMillis, int crashing) {
+        List<ClockSchedule> schedules = Stream.generate(() -> new ClockSchedule(200_000, 0)).limit(4).toList();
+        AgreedTime time = AgreedTime.none(new GroupSize(4));
+        long hour = 3_600_000_000L;
+        int readings = 0;
+        for (long now = 0; now < 2 * hour; now += 12_500) {
+            int replica = (int) (now / 12_500 % 4);
+            long epoch = 24 * hour + now + (replica == 3 ? 1_000 * offsetMillis : 0);
+            if (replica == crashing && now > hour + hour / 2) {
+                continue;
+            }
+            if (schedules.get(replica).isDue(now, epoch, new StateTime(1, time.nowMicros(), Long.MAX_VALUE), false)) {
+                schedules.get(replica).reported(now, epoch);
+                time = time.after(replica, epoch);
+                readings += now >= hour ? 1 : 0;
+            }
+            assertTrue(now < hour || 24 * hour + now - time.nowMicros() < 3_000_000, "a leader may propose");
+        }
+        assertTrue(24 * readings < 76_000, readings + " readings in an hour");
     }
 }

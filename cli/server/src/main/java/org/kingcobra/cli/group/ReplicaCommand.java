@@ -58,6 +58,9 @@ public final class ReplicaCommand implements Callable<Integer> {
             description = "the folder of its log and state (default: replica-N beside the keys)")
     private Optional<Path> data = Optional.empty();
 
+    @Option(names = "--history", paramLabel = "FOLDER", description = "keep every batch for ever in this folder, for kingcobra history (default: off)")
+    private Optional<Path> history = Optional.empty();
+
     @Option(
             names = "--key",
             paramLabel = "NAME",
@@ -165,6 +168,7 @@ public final class ReplicaCommand implements Callable<Integer> {
         listen.map(Address::parse).ifPresent(options::listen);
         data.ifPresent(options::data);
         tls.ifPresent(options::tls);
+        history.ifPresent(options::history);
         return options.durability(durability).build();
     }
 

@@ -34,7 +34,9 @@ public final class TableWriter implements Closeable {
         if (file.toString().endsWith(".parquet")) {
             ParquetWriter<List<?>> writer = ParquetWriter.writeFile(schema, file.toFile(), (row, values) -> {
                 for (int i = 0; i < row.size(); i++) {
-                    values.write(schema.getFieldName(i), row.get(i));
+                    if (row.get(i) != null) {
+ values.write(schema.getFieldName(i), row.get(i));
+}
                 }
             });
             return new TableWriter(writer::write, writer);
@@ -47,7 +49,7 @@ public final class TableWriter implements Closeable {
     }
 
     /**
-     * Writes cells in the order of the columns. Optional cells at the end may be left out.
+     * Writes cells in the order of the columns. Optional cells may be null, and at the end they may be left out.
      *
      * @throws UncheckedIOException if the file cannot be written
      */

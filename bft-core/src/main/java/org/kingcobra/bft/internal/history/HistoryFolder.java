@@ -1,0 +1,98 @@
+package org.kingcobra.bft.internal.history;
+
+import java.io.IOException;
+import java.util.stream.Stream;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.file.Files;
+import java.nio.file.StandardCopyOption;
+import org.kingcobra.bft.model.Digest;
+import java.util.regex.Pattern;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.Locale;
+import java.nio.file.Path;
+
+import java.io.FileOutputStream;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The files of one history of one group, in a subfolder of their own. Files may overlap, and none is ever deleted. */
+record HistoryFolder(Path path, Digest history) {
+    private static final Pattern FILE = Pattern.compile("\\d{18}-[0-9a-f]{8}\\.batches");
+    private static final int SEQUENCE_DIGITS = 18;
+    private static final int GROUP_DIGITS = 16;
+
+    static HistoryFolder in(Path parent, Digest group, Digest history) {
+        return new HistoryFolder(parent.resolve(prefix(group) + history), history);
+    }
+
+    private static String prefix(Digest group) {
+        return group.toString().substring(0, GROUP_DIGITS) + "-";
+    }
+
+    /** The subfolders for all histories of a group. */
+    static List<HistoryFolder> allIn(Path parent, Digest group) throws IOException {
+        try (Stream<Path> children = Files.list(parent)) {
+            return children.map(HistoryFolder::name)
+                    .filter(name -> name.matches(prefix(group) + "[0-9a-f]{64}"))
+                    .sorted()
+                    .map(name -> in(parent, group, new Digest(ByteString.fromHex(name.substring(GROUP_DIGITS + 1)))))
+                    .toList();
+        }
+    }
+
+    private static String name(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+
+    /** By ascending first batch. */
+    List<Path> files() throws IOException {
+        try (Stream<Path> children = Files.list(path)) {
+            return children.filter(file -> FILE.matcher(name(file)).matches()).sorted().toList();
+        }
+    }
+
+    Path newFile(ChainPoint start) {
+        return path.resolve(String.format(Locale.ROOT, "%018d-%08x.batches", start.sequence() + 1, ThreadLocalRandom.current().nextInt()));
+    }
+
+    /** A file that cannot be read counts as damaged. Such a file is read twice, because its replica may just be appending. */
+    static Stretch read(Path file) {
+        Stretch first = readOnce(file);
+        return first.isDamaged() ? readOnce(file) : first;
+    }
+
+    private static Stretch readOnce(Path file) {
+        long after = Long.parseLong(name(file).substring(0, SEQUENCE_DIGITS)) - 1;
+        try (InputStream in = Files.newInputStream(file)) {
+            return StretchCodec.decode(UnsafeByteOperations.unsafeWrap(in.readNBytes(StretchCodec.BYTES_MAX)), after);
+        } catch (IOException e) {
+            return Stretch.unreadable(after);
+        }
+    }
+
+    /** Writes or replaces a file atomically. Only one thread may call this. */
+    void write(Path file, ByteString bytes) throws IOException {
+        Path draft = path.resolve("draft");
+        try {
+            try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
+                out.write(bytes.toByteArray());
+                out.getFD().sync();
+            }
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            sync(path);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    /** Syncs a file, or the names in a folder. Windows can do neither without the right to write. */
+    static void sync(Path file) throws IOException {
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            try (FileChannel channel = FileChannel.open(file)) {
+                channel.force(true);
+            }
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package org.kingcobra.bft.internal.history;
+
+import java.io.IOException;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.crypto.Ed25519;
+import java.util.Comparator;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.Succession;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.internal.message.SignedKind;
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.Certificate;
+import java.util.OptionalLong;
+import com.google.common.collect.Lists;
+import java.util.List;
+import java.nio.file.Path;
+import java.util.TreeMap;
+import java.util.Objects;
+import java.util.ArrayList;
+
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.internal.history.StretchIndex.Piece;
+import org.kingcobra.bft.membership.Configuration;
+
+/**
+ * Finds out which batches of one group its files prove, without executing any. Retired keys may have leaked, so only three things
+ * count:
+ *
+ * <ul>
+ *   <li>the chain head in the succession that the trusted group's id covers;
+ *   <li>the chain head in a checkpoint that current keys have signed;
+ *   <li>a decision that current keys have signed, if all earlier batches are proven. It covers only its own batch.
+ * </ul>
+ */
+final class HistoryProof {
+    private static final String USE_ANOTHER = ": add the history folder of another replica";
+
+    /**
+     * The proven batches of a group.
+     *
+     * @param checkpoint the one that covers them, but for the last
+     * @param stored the last batch in the files, proven or not
+     */
+    record Span(GroupConfig group, Digest history, List<Piece<Path>> pieces, Optional<SignedHead> checkpoint, long stored) {
+        ChainPoint end() {
+            return pieces.isEmpty() ? ChainPoint.startOf(group) : pieces.get(pieces.size() - 1).end();
+        }
+    }
+
+    private record Scanned(Piece<Path> piece, Optional<HistoryCheckpointProto> checkpoint, boolean isDamaged) {
+        static Scanned of(Path file) {
+            Stretch stretch = HistoryFolder.read(file);
+            return new Scanned(new Piece<>(file, stretch.start(), stretch.end()), stretch.checkpoint(), stretch.isDamaged());
+        }
+    }
+
+    private final GroupConfig group;
+    private final ChainPoint start;
+    private final Digest history;
+    private final StretchIndex<Path> index = new StretchIndex<>(HistoryFolder::read);
+    private final List<SignedHead> checkpoints = new ArrayList<>();
+
+    /** Files by the first batch that is unreadable in them. */
+    private final TreeMap<Long, Path> damaged = new TreeMap<>();
+
+    private ConfigurationChain chain;
+
+    /** Reads all files of the group once. */
+    HistoryProof(List<Path> parents, GroupConfig group, HistoryReplay.Listener listener) throws IOException {
+        this.group = group;
+        start = ChainPoint.startOf(group);
+        chain = group.chain();
+        List<HistoryFolder> folders = foldersOf(parents, group);
+        history = group.history().orElseGet(() -> folders.get(0).history());
+        List<Path> files = new ArrayList<>();
+        for (HistoryFolder folder : folders) {
+            files.addAll(folder.files());
+        }
+        int done = 0;
+        for (List<Path> some : Lists.partition(files, Runtime.getRuntime().availableProcessors())) {
+            some.parallelStream().map(Scanned::of).toList().forEach(this::add);
+            done += some.size();
+            listener.progress("file", done, files.size());
+        }
+    }
+
+    private static List<HistoryFolder> foldersOf(List<Path> parents, GroupConfig group) throws IOException {
+        Digest id = group.genesis().groupId();
+        List<HistoryFolder> folders = new ArrayList<>();
+        for (Path parent : parents) {
+            folders.addAll(HistoryFolder.allIn(parent, id));
+        }
+        group.history().ifPresent(only -> folders.removeIf(folder -> !folder.history().equals(only)));
+        List<Digest> histories = folders.stream().map(HistoryFolder::history).distinct().toList();
+        if (histories.isEmpty() && group.succession().isEmpty()) {
+            throw new HistoryException("the history of group " + id.abbreviated() + " is missing, from batch 1 on: name the folder that one of its replicas got with --history");
+        } else if (histories.size() > 1) {
+            throw new HistoryException("the folders hold several histories of the group, " + histories + ": add the line 'history: ID' of the true one to the group.yaml");
+        }
+        return folders;
+    }
+
+    private void add(Scanned file) {
+        index.add(file.piece().file(), file.piece().start(), file.piece().end());
+        if (file.isDamaged()) {
+            damaged.put(file.piece().end().sequence() + 1, file.piece().file());
+        }
+        file.checkpoint().ifPresent(checkpoint -> {
+            checkpoint.getChainList().forEach(page -> chain = chain.extendedBy(page, Ed25519.fastest()));
+            SignedHead.decode(checkpoint).ifPresent(checkpoints::add);
+        });
+    }
+
+    /** The batches of a lost group that its successor continues. */
+    Span upTo(Succession succession) throws HistoryException {
+        return new Span(group, history, route(new ChainPoint(succession.sequence(), succession.chainHead())), Optional.empty(), index.last());
+    }
+
+    /** The batches of the trusted group itself. It looks no further than the proof of the batch {@code last} needs. */
+    Span upTo(long last) throws HistoryException {
+        Optional<SignedHead> checkpoint = checkpoints.stream()
+                .sorted(Comparator.<SignedHead, Boolean>comparing(each -> each.point().sequence() < last)
+                        .thenComparingLong(each -> each.point().sequence() < last ? -each.point().sequence() : each.point().sequence()))
+                .filter(each -> counts(each.certificate(), SignedKind.CHECKPOINT))
+                .findFirst();
+        ChainPoint end = checkpoint.map(SignedHead::point).orElse(start);
+        List<Piece<Path>> pieces = new ArrayList<>(route(end));
+        while (end.sequence() < last) {
+            Optional<Piece<Path>> next = decidedAfter(end);
+            if (next.isEmpty()) {
+                requireCleanEnd(end);
+                break;
+            }
+            pieces.add(next.get());
+            end = next.get().end();
+        }
+        return new Span(group, history, pieces, checkpoint, index.last());
+    }
+
+    private List<Piece<Path>> route(ChainPoint trusted) throws HistoryException {
+        StretchIndex.Route<Path> route = index.route(start.sequence(), trusted);
+        if (route.hole().isEmpty()) {
+            return route.pieces();
+        }
+        StretchIndex.Hole hole = route.hole().get();
+        List<Piece<Path>> claims = index.holding(hole.end().sequence());
+        if (claims.isEmpty()) {
+            requireUndamaged(hole.after() + 1);
+            throw new HistoryException("the history lacks " + hole + USE_ANOTHER);
+        }
+        Piece<Path> claim = claims.get(0);
+        Stretch stretch = HistoryFolder.read(claim.file());
+        Optional<Long> altered = stretch.steps().stream().filter(this::isAltered).map(step -> step.after().sequence()).findFirst()
+                .or(() -> HistoryReplay.firstForged(stretch, group));
+        throw altered(altered.map(sequence -> "batch " + sequence)
+                .orElse("one of the batches " + (claim.start().sequence() + 1) + " to " + hole.end().sequence() + ", or an earlier one,"), claim.file());
+    }
+
+    private static HistoryException altered(String which, Path file) {
+        return new HistoryException(which + " was altered, so " + file + " differs from what the group has signed" + USE_ANOTHER);
+    }
+
+    private void requireUndamaged(long sequence) throws HistoryException {
+        if (damaged.containsKey(sequence)) {
+            throw new HistoryException("batch " + sequence + " is altered, cut off or unreadable in " + damaged.get(sequence) + USE_ANOTHER);
+        }
+    }
+
+    /** The longest run of proven decisions in one file. */
+    private Optional<Piece<Path>> decidedAfter(ChainPoint point) {
+        List<Piece<Path>> runs = new ArrayList<>();
+        for (Piece<Path> piece : index.holding(point.sequence() + 1)) {
+            Stretch stretch = HistoryFolder.read(piece.file());
+            if (stretch.passes(point)) {
+                Stretch rest = stretch.between(point.sequence(), stretch.end().sequence());
+                long last = rest.steps().parallelStream()
+                        .filter(step -> step.decision().filter(decision -> isAbout(decision, step) && counts(decision, SignedKind.ACCEPT)).isEmpty())
+                        .findFirst()
+                        .map(step -> step.after().sequence() - 1)
+                        .orElse(rest.end().sequence());
+                runs.add(new Piece<>(piece.file(), point, rest.between(point.sequence(), last).end()));
+            }
+        }
+        return runs.stream().filter(run -> !run.end().equals(point)).max(Comparator.comparingLong(run -> run.end().sequence()));
+    }
+
+    /** After the last proven batch the files may end, or go on with batches that a later checkpoint will cover. */
+    private void requireCleanEnd(ChainPoint end) throws HistoryException {
+        long next = end.sequence() + 1;
+        for (Piece<Path> piece : index.holding(next)) {
+            Stretch stretch = HistoryFolder.read(piece.file());
+            if (!stretch.passes(end)) {
+                throw altered("batch " + end.sequence() + ", or an earlier one,", piece.file());
+            } else if (stretch.steps().stream().anyMatch(step -> step.after().sequence() == next && isAltered(step))) {
+                throw altered("batch " + next, piece.file());
+            }
+        }
+        long last = end.sequence();
+        while (!index.holding(last + 1).isEmpty()) {
+            last = index.holding(last + 1).get(0).end().sequence();
+        }
+        requireUndamaged(Objects.requireNonNullElse(damaged.higherKey(last), last + 1));
+        OptionalLong later = index.firstAfter(last);
+        if (later.isPresent()) {
+            throw new HistoryException("the history lacks " + new StretchIndex.Hole(last, new ChainPoint(later.getAsLong() - 1, Digest.ZERO)) + USE_ANOTHER);
+        }
+    }
+
+    private static boolean isAbout(Certificate decision, Stretch.Step step) {
+        return decision.sequence() == step.after().sequence() && decision.digest().equals(step.batch().digest());
+    }
+
+    private boolean isAltered(Stretch.Step step) {
+        return step.decision()
+                .filter(decision -> !isAbout(decision, step)
+                        || (signers(decision).knows(decision.slot().membership()) && !decision.isValid(signers(decision), SignedKind.ACCEPT)))
+                .isPresent();
+    }
+
+    private Membership signers(Certificate certificate) {
+        return Membership.first(chain, Ed25519.fastest()).inHistory(history).numbered(certificate.slot().membership());
+    }
+
+    /** As for a receipt: the signers that group.yaml does not know as retired must be a quorum, and outnumber today's faulty replicas. */
+    private boolean counts(Certificate certificate, SignedKind kind) {
+        Membership signers = signers(certificate);
+        Configuration trusted = group.chain().newest();
+        if (signers.configuration().number() >= trusted.number()) {
+            return certificate.isValid(signers, kind);
+        }
+        long current = certificate.signatures().keySet().stream()
+                .filter(replica -> signers.isVoter(replica) && signers.configuration().key(replica)
+                        .filter(key -> trusted.votes(trusted.replicaIdOf(key)) && signers.isSignedBy(certificate, replica, key))
+                        .isPresent())
+                .count();
+        return certificate.kind() == kind && current >= signers.size().quorum() && current > trusted.size().f();
+    }
+}

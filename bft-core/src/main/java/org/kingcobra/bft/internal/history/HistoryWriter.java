@@ -1,0 +1,169 @@
+package org.kingcobra.bft.internal.history;
+
+import java.io.IOException;
+import com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import java.util.HashSet;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.slf4j.LoggerFactory;
+import java.nio.file.Files;
+import org.kingcobra.bft.model.Digest;
+import java.util.Set;
+import java.util.Optional;
+import com.google.common.collect.Iterables;
+import org.jspecify.annotations.Nullable;
+import java.util.OptionalLong;
+import com.google.common.collect.Lists;
+import java.util.List;
+import java.nio.file.Path;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.internal.execution.Execution;
+import java.util.ArrayList;
+
+import java.io.FileOutputStream;
+import org.kingcobra.bft.internal.message.Message;
+
+/**
+ * Appends a replica's batches to its history folder, on the replica's thread. It syncs them before a checkpoint may cut the log,
+ * so after a crash the log brings back whatever the folder lacks. A failed write never stops the replica: it leaves a hole, which
+ * {@link HistoryKeeper} reports and fills.
+ */
+public final class HistoryWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
+
+    /** A file ends with the entry that makes it larger than this. */
+    private static final int FILE_BYTES = 2 << 20;
+
+    /** A restart executes the log again. Batches that are in this many newest files are not written twice. */
+    private static final int RECENT_FILES_MAX = 16;
+
+    private static final long RETRY_NANOS = 1_000_000_000;
+
+    /**
+     * The writer's work so far.
+     *
+     * @param closed the files that it has closed since the last call
+     * @param reach the point to which closed files must lead; empty before the first batch
+     * @param checkpoint the sequence of the last checkpoint that is on disk
+     */
+    record Progress(List<Path> closed, Optional<ChainPoint> reach, long checkpoint, boolean isFailing) {}
+
+    private record OpenFile(Path path, FileOutputStream out, ChainPoint start) {}
+
+    private final HistoryFolder folder;
+    private final int replicaId;
+    private final Set<Digest> recentHeads = new HashSet<>();
+    private final List<Path> closed;
+    private Optional<ChainPoint> executed = Optional.empty();
+    private @Nullable OpenFile open;
+    private long openBytes;
+    private long checkpoint;
+    private OptionalLong failedAtNanos = OptionalLong.empty();
+
+    HistoryWriter(HistoryFolder folder, int replicaId) throws IOException {
+        this.folder = folder;
+        this.replicaId = replicaId;
+        closed = new ArrayList<>(folder.files());
+        for (Path file : Iterables.limit(Lists.reverse(closed), RECENT_FILES_MAX)) {
+            HistoryFolder.sync(file);
+            HistoryFolder.read(file).steps().stream()
+                    .filter(step -> step.decision().isPresent())
+                    .forEach(step -> recentHeads.add(step.after().head()));
+        }
+    }
+
+    /** On an executed batch, before any client gets its answer. */
+    public synchronized void append(Message.Decided decided, Digest previousHead, Execution execution) {
+        ChainPoint before = new ChainPoint(execution.sequence() - 1, previousHead);
+        ChainPoint after = new ChainPoint(execution.sequence(), execution.chainHead());
+        boolean isStored = recentHeads.remove(after.head());
+        if (isStored || !executed.equals(Optional.of(before))) {
+            closeFile();
+        }
+        executed = Optional.of(after);
+        if (!isStored) {
+            write(before, StretchCodec.entry(new Stretch.Step(decided.batch(), execution.tree().root(), Optional.of(decided.certificate()), after)));
+        }
+    }
+
+    /** On a stable checkpoint, before the log is cut. */
+    public synchronized void certify(Snapshot snapshot, ConfigurationChain chain) {
+        executed.ifPresent(point -> write(point, StretchCodec.entry(SignedHead.encode(snapshot, chain))));
+        if (open != null) {
+            try {
+                open.out().getFD().sync();
+                checkpoint = snapshot.sequence();
+            } catch (IOException e) {
+                failed(e);
+                closeFile();
+            }
+        }
+    }
+
+    private void write(ChainPoint before, ByteString entry) {
+        if (failedAtNanos.isPresent() && System.nanoTime() - failedAtNanos.getAsLong() < RETRY_NANOS) {
+            return;
+        } else if (openBytes >= FILE_BYTES) {
+            closeFile();
+        }
+        try {
+            if (open == null) {
+                open = create(before, entry);
+            } else {
+                open.out().write(entry.toByteArray());
+            }
+            openBytes += entry.size();
+            failedAtNanos = OptionalLong.empty();
+        } catch (IOException e) {
+            failed(e);
+            closeFile();
+        }
+    }
+
+    private OpenFile create(ChainPoint start, ByteString entry) throws IOException {
+        Path file = folder.newFile(start);
+        FileOutputStream out = new FileOutputStream(file.toFile());
+        try {
+            out.write(StretchCodec.entry(start).concat(entry).toByteArray());
+            HistoryFolder.sync(folder.path());
+            return new OpenFile(file, out, start);
+        } catch (IOException e) {
+            out.close();
+            Files.deleteIfExists(file); // Otherwise each try on a full disk would leave an empty file.
+            throw e;
+        }
+    }
+
+    private void failed(IOException cause) {
+        if (failedAtNanos.isEmpty()) {
+            LOG.error("replica {} cannot write its history to {} ({}). Free some space, or check the disk: it then fetches the missing batches from peers that keep a history",
+                    replicaId, folder.path(), cause.toString());
+        }
+        failedAtNanos = OptionalLong.of(System.nanoTime());
+    }
+
+    /** Nothing is appended to a closed file, so no entry ever follows a torn one. */
+    synchronized void closeFile() {
+        OpenFile file = open;
+        if (file != null) {
+            open = null;
+            openBytes = 0;
+            closed.add(file.path());
+            try (FileOutputStream out = file.out()) {
+                out.getFD().sync();
+            } catch (IOException e) {
+                failed(e);
+            }
+        }
+    }
+
+    synchronized Optional<Path> openFile() {
+        return Optional.ofNullable(open).map(OpenFile::path);
+    }
+
+    synchronized Progress takeProgress() {
+        Progress progress = new Progress(List.copyOf(closed), open == null ? executed : Optional.of(open.start()), checkpoint, failedAtNanos.isPresent());
+        closed.clear();
+        return progress;
+    }
+}

@@ -1,0 +1,57 @@
+package org.kingcobra.bft.internal.history;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import java.util.Map;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.TreeMap;
+
+import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+
+/**
+ * Decides which peer is asked for missing batches, and which responses count. A hole is filled from its end, whose chain head the
+ * replica knows from its own state. So no key is trusted, and one correct peer with the batches is enough.
+ */
+final class HoleFilling {
+    /** The pause for a peer that lacks the batches, is busy, or has no link. */
+    static final long RETRY_MICROS = 1_000_000;
+
+    /** The pause for a peer that was silent, or sent other batches. */
+    static final long PENALTY_MICROS = 60_000_000;
+
+    private final Map<Integer, Long> pausedUntilMicros = new TreeMap<>();
+    private int lastAsked = -1;
+
+    /** Peers take turns, so a faulty one cannot hold up the others by sending little. Empty while all are paused. */
+    Optional<Integer> nextPeer(Collection<Integer> peers, long nowMicros) {
+        Optional<Integer> next = peers.stream()
+                .filter(peer -> pausedUntilMicros.getOrDefault(peer, nowMicros) <= nowMicros)
+                .min(Comparator.<Integer, Boolean>comparing(peer -> peer <= lastAsked).thenComparingInt(peer -> peer));
+        next.ifPresent(peer -> lastAsked = peer);
+        return next;
+    }
+
+    static HistoryRequestProto request(StretchIndex.Hole hole) {
+        return HistoryRequestProto.newBuilder().setAfter(hole.after()).setEnd(hole.end().encode()).build();
+    }
+
+    /** On a response, which may be any bytes: the batches to store, if they lead to the hole's end. */
+    Optional<Stretch> onResponse(int peer, StretchIndex.Hole hole, ByteString response, long nowMicros) {
+        Stretch sent = StretchCodec.decode(response, 0);
+        if (!sent.steps().isEmpty() && sent.end().equals(hole.end()) && fitsOneFile(sent)) {
+            return Optional.of(sent.between(hole.after(), hole.end().sequence()));
+        }
+        pausedUntilMicros.put(peer, nowMicros + (response.isEmpty() ? RETRY_MICROS : PENALTY_MICROS));
+        return Optional.empty();
+    }
+
+    /** A faulty peer could compress so many true batches that their file would be too large to read. */
+    private static boolean fitsOneFile(Stretch sent) {
+        return sent.steps().stream().mapToLong(step -> step.batch().bytes()).sum() <= StretchCodec.BYTES_MAX / 2;
+    }
+
+    void onSilence(int peer, long nowMicros) {
+        pausedUntilMicros.put(peer, nowMicros + PENALTY_MICROS);
+    }
+}

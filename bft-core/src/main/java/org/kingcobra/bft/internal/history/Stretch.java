@@ -1,0 +1,52 @@
+package org.kingcobra.bft.internal.history;
+
+import org.kingcobra.bft.model.Digest;
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.Certificate;
+import java.util.List;
+import org.kingcobra.bft.internal.message.Batch;
+
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+
+/**
+ * Consecutive batches, as one file or one response holds them. Their chain heads are computed and never read, so a trusted head
+ * proves all batches before it.
+ *
+ * @param checkpoint the last one that became stable while they were written
+ * @param isDamaged whether unreadable bytes follow the last batch
+ */
+record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointProto> checkpoint, boolean isDamaged) {
+    /**
+     * One batch.
+     *
+     * @param root of its answers and events
+     */
+    record Step(Batch batch, Digest root, Optional<Certificate> decision, ChainPoint after) {}
+
+    static Stretch unreadable(long after) {
+        return new Stretch(new ChainPoint(after, Digest.ZERO), List.of(), Optional.empty(), true);
+    }
+
+    ChainPoint end() {
+        return steps.isEmpty() ? start : steps.get(steps.size() - 1).after();
+    }
+
+    /** Whether the point is the start, or follows one of the batches. */
+    boolean passes(ChainPoint point) {
+        return point.sequence() >= start.sequence() && point.sequence() <= end().sequence() && at(point.sequence()).equals(point);
+    }
+
+    private ChainPoint at(long sequence) {
+        return sequence == start.sequence() ? start : steps.get((int) (sequence - start.sequence() - 1)).after();
+    }
+
+    /** The batches after one sequence and up to another, which this stretch must pass. It has no checkpoint. */
+    Stretch between(long after, long last) {
+        long from = Math.min(Math.max(after, start.sequence()), last);
+        return new Stretch(at(from), steps.subList((int) (from - start.sequence()), (int) (last - start.sequence())), Optional.empty(), false);
+    }
+
+    boolean hasDecisions() {
+        return steps.stream().anyMatch(step -> step.decision().isPresent());
+    }
+}

@@ -1,0 +1,63 @@
+package org.kingcobra.bft.internal.remote;
+
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.internal.runtime.Inbox;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.history.HistoryKeeper;
+import org.kingcobra.bft.internal.wire.BackupResponse;
+import java.util.Collection;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.membership.ConfigurationChain;
+
+import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import java.util.concurrent.Future;
+
+/** Joins a {@link HistoryKeeper} to its replica. It fetches batches as a backup does, on links that exist only while there is a hole. */
+final class HistoryLinks implements HistoryKeeper.Host {
+    private final ReplicaEndpoint endpoint;
+    private @Nullable ClientEndpoint links;
+    private long configuration;
+
+    HistoryLinks(ReplicaEndpoint endpoint) {
+        this.endpoint = endpoint;
+    }
+
+    @Override
+    public int replicaId() {
+        return endpoint.replica.replicaId();
+    }
+
+    @Override
+    public Collection<Integer> peers() {
+        return endpoint.configurations().newest().members().keySet().stream().filter(peer -> peer != replicaId()).toList();
+    }
+
+    @Override
+    public Future<ByteString> ask(int peer, HistoryRequestProto request) {
+        ConfigurationChain chain = endpoint.configurations();
+        if (links == null || configuration != chain.newest().number()) {
+            hangUp();
+            configuration = chain.newest().number();
+            links = ClientEndpoint.monitor(endpoint.config.withChain(chain), endpoint.replica.replies().identity());
+        }
+        return links.askForBackup(peer, BackupRequest.newBuilder().setBatches(request)).thenApply(BackupResponse::getBatches);
+    }
+
+    @Override
+    public void hangUp() {
+        if (links != null) {
+            links.close();
+            links = null;
+        }
+    }
+
+    @Override
+    public void suspect(int peer, String reason) {
+        var unused = endpoint.replica.afterInputs(Inbox.OWN, node -> endpoint.replica.peerLog().suspect(peer, reason));
+    }
+
+    @Override
+    public void lacks(long batches) {
+        endpoint.replica.monitor().historyLacks(batches);
+    }
+}

@@ -1,0 +1,96 @@
+package org.kingcobra.cli.history;
+
+import java.util.HexFormat;
+import com.google.protobuf.InvalidProtocolBufferException;
+import org.kingcobra.bft.Reply;
+import java.util.Set;
+import java.util.List;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.NamedRequest;
+import java.util.Optional;
+import java.util.HashSet;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.CoreStatus;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
+
+/**
+ * One executed request, without the request id, ordered read or approval around it.
+ *
+ * @param isRepeat whether the reply is the remembered one of its request id
+ * @param proposal the number of the proposal that it approves; 0 for none
+ */
+record AuditedCall(long batch, HistoryReplay.Call signed, Kind kind, RequestedOperation request, Reply reply, Optional<String> requestId, boolean isRepeat, long proposal) {
+    enum Kind {
+        COMMAND,
+        QUERY,
+        /** A change of the group, or a proposal or approval of a governed command. */
+        AUTHORITY,
+        /** A command that keeps the group running, such as a clock reading. */
+        CORE
+    }
+
+    /** The calls of one batch. */
+    static List<AuditedCall> of(long batch, List<HistoryReplay.Call> calls) {
+        Set<List<Object>> finalIds = new HashSet<>();
+        List<AuditedCall> all = new ArrayList<>();
+        for (HistoryReplay.Call call : calls) {
+            Optional<ExecuteOnce> once = call.request().service() == NamedRequest.TAG ? NamedRequest.decode(call.request().payload(), ExecuteOnce.class) : Optional.empty();
+            Optional<Outcome> outcome = once.filter(unused -> call.reply().isDone()).flatMap(unused -> RecordCodec.of(Outcome.class).tryDecode(call.reply().result()));
+            boolean isRepeat = outcome.isPresent() && outcome.get().isFinal()
+                    && (outcome.get().sequence() != batch || !finalIds.add(List.of(call.caller().client(), once.orElseThrow().id())));
+            RequestedOperation request = once.map(inner -> new RequestedOperation(inner.service(), inner.payload())).orElse(call.request());
+            all.add(new AuditedCall(batch, call, Kind.COMMAND, request, outcome.map(Outcome::reply).orElse(call.reply()), once.map(ExecuteOnce::id), isRepeat, 0).unwrapped());
+        }
+        return all;
+    }
+
+    private AuditedCall unwrapped() {
+        HostCommand core = core();
+        if (core.hasRead()) {
+            int service = core.getRead().getService();
+            return as(service == CoreCommands.TAG ? Kind.CORE : Kind.QUERY, new RequestedOperation(service, core.getRead().getQuery()), 0);
+        } else if (core.hasAuthority()) {
+            AuthorityCommandProto approval = core.getAuthority();
+            return as(Kind.AUTHORITY, approval.hasRequest() ? new RequestedOperation(NamedRequest.TAG, approval.getRequest()) : request, approval.getProposal());
+        } else if (request.service() == CoreCommands.TAG) {
+            return as(Kind.CORE, request, 0);
+        }
+        return reply.is(CoreStatus.APPROVAL_RECORDED) ? as(Kind.AUTHORITY, request, 0) : this;
+    }
+
+    private AuditedCall as(Kind other, RequestedOperation inner, long approved) {
+        return new AuditedCall(batch, signed, other, inner, reply, requestId, isRepeat, approved);
+    }
+
+    /** The request as a command of the core; one without a case for any other request. */
+    HostCommand core() {
+        try {
+            return HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), request.service() == CoreCommands.TAG ? request.payload() : ByteString.EMPTY));
+        } catch (InvalidProtocolBufferException e) {
+            return HostCommand.getDefaultInstance();
+        }
+    }
+
+    Instant time() {
+        return instant(signed.agreedTimeMicros());
+    }
+
+    static Instant instant(long epochMicros) {
+        return Instant.EPOCH.plus(epochMicros, ChronoUnit.MICROS);
+    }
+
+    String caller() {
+        return HexFormat.of().formatHex(signed.caller().client().key().toByteArray());
+    }
+}

@@ -1,0 +1,121 @@
+package org.kingcobra.cli.history;
+
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.service.Services;
+import java.util.List;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import com.google.protobuf.ByteString;
+import org.kingcobra.http.internal.JsonDecoder;
+import org.kingcobra.bft.Mount;
+import java.util.Map;
+import com.google.common.base.CharMatcher;
+import org.kingcobra.bft.schema.RecordCodec;
+import java.time.format.DateTimeFormatter;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import com.google.common.base.Ascii;
+import org.kingcobra.bft.Requester;
+import java.util.Locale;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import java.util.Optional;
+import org.kingcobra.bft.CoreStatus;
+import java.util.HashMap;
+import org.kingcobra.bft.schema.ApiSchema;
+
+import java.time.format.DateTimeFormatterBuilder;
+
+/** Turns requests and answers into JSON, by the services' newest schema. Any client may have written the bytes. */
+final class CallDecoder {
+    /**
+     * A call for people and tables.
+     *
+     * @param type any text, if the group has refused the request
+     * @param entry present if the request and its answer are JSON of the entry's types
+     */
+    record Shown(AuditedCall call, String type, String request, String answer, Optional<ApiSchema.Entry> entry) {
+        /** A query may also be sent as a command. */
+        String kind() {
+            return isQuery() ? "query" : Ascii.toLowerCase(call.kind().name());
+        }
+
+        boolean isQuery() {
+            return entry.filter(known -> known.kind() == ApiSchema.Kind.QUERY).isPresent();
+        }
+
+        String text() {
+            Requester caller = call.signed().caller();
+            return call.batch() + " " + TIME.format(call.time()) + " " + caller.party().map(party -> party + "/").orElse("") + caller.client().abbreviated()
+                    + " " + (NAME.matchesAllOf(type) && !type.isEmpty() ? type : quoted(type)) + " " + request + " -> " + call.reply().statusName()
+                    + (answer.equals(NULL) ? "" : " " + answer)
+                    + call.requestId().map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + quoted(id) + ")").orElse("")
+                    + (call.proposal() == 0 ? "" : " (approves proposal " + call.proposal() + ")");
+        }
+
+        String json() {
+            return "{\"batch\":" + call.batch() + ",\"time\":\"" + call.time() + "\",\"caller\":\"" + call.caller()
+                    + "\",\"party\":" + call.signed().caller().party().map(CallDecoder::quoted).orElse(NULL)
+                    + ",\"kind\":\"" + kind() + "\",\"type\":" + quoted(type) + ",\"request\":" + request
+                    + ",\"status\":" + quoted(call.reply().statusName()) + ",\"answer\":" + answer
+                    + ",\"requestId\":" + call.requestId().map(CallDecoder::quoted).orElse(NULL)
+                    + ",\"isRepeat\":" + call.isRepeat() + ",\"proposal\":" + (call.proposal() == 0 ? NULL : Long.toString(call.proposal())) + "}";
+        }
+    }
+
+    static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+    static final String NULL = "null";
+    private static final CharMatcher NAME = CharMatcher.inRange('a', 'z').or(CharMatcher.inRange('A', 'Z')).or(CharMatcher.anyOf("0123456789._-")).precomputed();
+
+    private final ApiSchema schema;
+    private final Map<String, ApiSchema.Entry> requests = new HashMap<>();
+    private final Map<Integer, String> services = new HashMap<>();
+
+    CallDecoder(List<Mount> mounts) {
+        schema = Services.schema(mounts, RecordCodec.NEWEST);
+        schema.entries().stream().filter(entry -> entry.kind() != ApiSchema.Kind.EVENT).forEach(entry -> requests.put(entry.name(), entry));
+        mounts.forEach(mount -> services.put(mount.tag(), mount.name()));
+    }
+
+    Shown show(AuditedCall call) {
+        RequestedOperation request = call.request();
+        Reply reply = call.reply();
+        HostCommand core = call.core();
+        if (core.hasAuthority()) {
+            return untyped(call, Ascii.toLowerCase(core.getAuthority().getCommandCase().name()), quoted(AuthorityCommands.Command.decode(core.getAuthority().toByteString()).toString()));
+        } else if (request.service() == CoreCommands.TAG) {
+            return untyped(call, Ascii.toLowerCase(core.getCommandCase().name()), bytes(request.payload()));
+        }
+        Optional<NamedRequest> named = request.service() == NamedRequest.TAG ? NamedRequest.decode(request.payload()) : Optional.empty();
+        if (named.isEmpty()) {
+            return untyped(call, services.getOrDefault(request.service(), "tag-" + request.service()), bytes(request.payload()));
+        }
+        Optional<ApiSchema.Entry> entry = Optional.ofNullable(requests.get(named.get().name()))
+                .filter(unused -> !reply.is(CoreStatus.MALFORMED_COMMAND) && !reply.is(CoreStatus.TYPES_DIFFER));
+        Optional<String> body = entry.flatMap(known -> JsonDecoder.decoded(schema, named.get().body(), unused -> known.type()));
+        Optional<String> answer = entry.filter(unused -> reply.isDone()).flatMap(known -> JsonDecoder.decoded(schema, reply.result(), unused -> known.answer().orElseThrow()));
+        return new Shown(call, named.get().name(), body.orElseGet(() -> bytes(named.get().body())), answer.orElseGet(() -> explanation(reply)),
+                entry.filter(unused -> body.isPresent() && answer.isPresent()));
+    }
+
+    private static Shown untyped(AuditedCall call, String type, String request) {
+        return new Shown(call, type, request, explanation(call.reply()), Optional.empty());
+    }
+
+    /** A service's refusal carries its own name, which the status shows already. */
+    private static String explanation(Reply reply) {
+        return !reply.isDone() && reply.text().equals(reply.statusName()) ? NULL : bytes(reply.result());
+    }
+
+    /** Bytes without a type, as JSON. */
+    static String bytes(ByteString bytes) {
+        if (bytes.isEmpty()) {
+            return NULL;
+        }
+        return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8()) ? SafeText.json(bytes) : JsonDecoder.undecoded(bytes);
+    }
+
+    static String quoted(String text) {
+        return SafeText.json(ByteString.copyFromUtf8(text));
+    }
+}

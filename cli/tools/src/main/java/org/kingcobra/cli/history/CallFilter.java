@@ -1,0 +1,72 @@
+package org.kingcobra.cli.history;
+
+import java.util.HexFormat;
+import java.util.ArrayList;
+import org.kingcobra.cli.UsageException;
+import java.util.function.Predicate;
+import com.google.common.base.Ascii;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.GroupConfig;
+import java.util.Optional;
+import java.util.List;
+import java.time.Instant;
+import org.kingcobra.bft.model.ClientId;
+
+import picocli.CommandLine.Option;
+import java.time.format.DateTimeParseException;
+
+/** The options that choose commands. A command must match each option that is given, in one of its values. */
+final class CallFilter {
+    @Option(names = "--key", paramLabel = "KEY", description = "only this caller: a name in group.yaml, or the first hexadecimal digits of a key. Repeatable")
+    private List<String> keys = new ArrayList<>();
+
+    @Option(names = "--party", paramLabel = "NAME", description = "only this party and its clients. Repeatable")
+    private List<String> parties = new ArrayList<>();
+
+    @Option(names = "--type", paramLabel = "NAME", description = "only this type of request, such as Offer or permit. Repeatable")
+    private List<String> types = new ArrayList<>();
+
+    @Option(names = "--since", paramLabel = "TIME", description = "only from this agreed time on, such as 2030-12-31 or 2030-12-31T12:00:00Z")
+    private Optional<String> since = Optional.empty();
+
+    @Option(names = "--before", paramLabel = "TIME", description = "only before this agreed time")
+    private Optional<String> before = Optional.empty();
+
+    @Option(names = "--core", description = "also the commands that keep the group running, such as clock readings")
+    private boolean showsCore;
+
+    boolean isEmpty() {
+        return keys.isEmpty() && parties.isEmpty() && types.isEmpty() && since.isEmpty() && before.isEmpty();
+    }
+
+    /** All but the filter by type, which needs the decoded request. */
+    Predicate<AuditedCall> of(GroupConfig group) throws UsageException {
+        List<String> prefixes = new ArrayList<>();
+        for (String key : keys) {
+            ClientId named = group.clients().get(key);
+            if (named == null && !key.matches("\\p{XDigit}{8,64}")) {
+                throw new UsageException(SafeText.line("unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of " + group.clients().keySet()));
+            }
+            prefixes.add(named == null ? Ascii.toLowerCase(key) : HexFormat.of().formatHex(named.key().toByteArray()));
+        }
+        Instant from = since.isPresent() ? time(since.get()) : Instant.MIN;
+        Instant end = before.isPresent() ? time(before.get()) : Instant.MAX;
+        return call -> (showsCore || call.kind() != AuditedCall.Kind.CORE)
+                && (prefixes.isEmpty() || prefixes.stream().anyMatch(call.caller()::startsWith))
+                && (parties.isEmpty() || parties.stream().anyMatch(call.signed().caller()::isOf))
+                && !call.time().isBefore(from)
+                && call.time().isBefore(end);
+    }
+
+    boolean admitsType(String type) {
+        return types.isEmpty() || types.contains(type);
+    }
+
+    private static Instant time(String text) throws UsageException {
+        try {
+            return Instant.parse(text.contains("T") ? text : text + "T00:00:00Z");
+        } catch (DateTimeParseException e) {
+            throw new UsageException("invalid time " + SafeText.of(text) + ": expected a day in UTC such as 2030-12-31, or a time such as 2030-12-31T12:00:00Z");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package org.kingcobra.cli.history;
+
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import com.google.common.primitives.Ints;
+import java.util.HashMap;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.schema.ApiSchema;
+import java.time.Duration;
+import java.time.LocalDate;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.JsonParser;
+import java.util.List;
+import java.util.TreeSet;
+import com.fasterxml.jackson.core.JsonFactory;
+import java.util.Map;
+import java.io.UncheckedIOException;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The Parquet columns of one type, which it fills from the JSON of {@link JsonDecoder}. A record gives a column for each field, such
+ * as {@code value_id_number}. Lists, unions and records that contain themselves stay JSON.
+ */
+final class RecordColumns {
+    static final String TEXT = "optional binary %s (STRING);";
+    static final String TIME = "optional int64 %s (TIMESTAMP(MICROS,true));";
+    static final String NUMBER = "optional int64 %s;";
+    static final String TRUTH = "optional boolean %s;";
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private record Cell(int position, Function<String, Object> parser) {}
+
+    private final ApiSchema schema;
+    private final String root;
+    private final Map<String, Cell> byPath = new HashMap<>();
+    private final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    private final StringBuilder columns = new StringBuilder();
+
+    RecordColumns(ApiSchema schema, int type, String root) {
+        this.schema = schema;
+        this.root = root;
+        addType(root, type, List.of());
+    }
+
+    static String column(String template, String name) {
+        return template.replace("%s", name);
+    }
+
+    private void addType(String path, int index, List<Integer> enclosing) {
+        ApiSchema.DataType type = schema.type(index);
+        switch (enclosing.contains(index) ? ApiSchema.Form.UNION : type.form()) {
+            case RECORD, GENERATED, BOX -> {
+                for (ApiSchema.Member member : type.members()) {
+                    String inner = type.form() == ApiSchema.Form.BOX ? path : path + "." + member.name();
+                    if (member.label() == ApiSchema.Label.ONE || member.label() == ApiSchema.Label.OPTIONAL) {
+                        addType(inner, member.type(), Stream.concat(enclosing.stream(), Stream.of(index)).toList());
+                    } else {
+                        addColumn(inner, TEXT, text -> text);
+                    }
+                }
+            }
+            case BOOL -> addColumn(path, TRUTH, Boolean::valueOf);
+            case BYTE, SHORT, INT32, INT64, UINT32, SINT32, SINT64, FIXED32, SFIXED32, SFIXED64 -> addColumn(path, NUMBER, Long::valueOf);
+            case UINT64, FIXED64 -> addColumn(path, "optional int64 %s (INTEGER(64,false));", Long::parseUnsignedLong);
+            case FLOAT -> addColumn(path, "optional float %s;", Float::valueOf);
+            case DOUBLE -> addColumn(path, "optional double %s;", Double::valueOf);
+            case INSTANT -> addColumn(path, TIME, text -> Math.max(-Long.MAX_VALUE, TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, Instant.parse(text)))));
+            case LOCAL_DATE -> addColumn(path, "optional int32 %s (DATE);", text -> Math.max(-Integer.MAX_VALUE, Ints.saturatedCast(LocalDate.parse(text).toEpochDay())));
+            default -> addColumn(path, TEXT, text -> text);
+        }
+    }
+
+    private void addColumn(String path, String template, Function<String, Object> parser) {
+        StringBuilder name = new StringBuilder(path.replace('.', '_'));
+        while (!names.add(name.toString())) {
+            name.append('_');
+        }
+        byPath.put(path, new Cell(byPath.size(), parser));
+        columns.append(column(template, name.toString()));
+    }
+
+    /** In Parquet's schema language. */
+    String columns() {
+        return columns.toString();
+    }
+
+    /** Appends a cell for each column. An empty {@code Optional} leaves nulls. */
+    void append(String json, List<@Nullable Object> row) {
+        int first = row.size();
+        byPath.forEach((path, cell) -> row.add(null));
+        try (JsonParser parser = JSON.createParser(json)) {
+            parser.nextToken();
+            read(root, parser, json, (position, value) -> row.set(first + position, value));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void read(String path, JsonParser parser, String json, BiConsumer<Integer, Object> row) throws IOException {
+        if (parser.currentToken() == JsonToken.VALUE_NULL) {
+            return;
+        }
+        Cell cell = byPath.get(path);
+        if (cell == null) {
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String inner = path + "." + parser.currentName();
+                parser.nextToken();
+                read(inner, parser, json, row);
+            }
+        } else if (parser.currentToken().isStructStart()) {
+            int from = (int) parser.currentTokenLocation().getCharOffset();
+            row.accept(cell.position(), json.substring(from, (int) parser.skipChildren().currentLocation().getCharOffset()));
+        } else {
+            row.accept(cell.position(), cell.parser().apply(parser.getText()));
+        }
+    }
+}
