@@ -67,6 +67,9 @@ final class CallDecoder {
     static final String NULL = "null";
     private static final CharMatcher NAME = CharMatcher.inRange('a', 'z').or(CharMatcher.inRange('A', 'Z')).or(CharMatcher.anyOf("0123456789._-")).precomputed();
 
+    /** The group may have refused a request unread. A larger one stays bytes, because a long number takes quadratic time. */
+    private static final int REFUSED_BYTES_MAX = 64 << 10;
+
     private final ApiSchema schema;
     private final Map<String, ApiSchema.Entry> requests = new HashMap<>();
     private final Map<Integer, String> services = new HashMap<>();
@@ -82,7 +85,7 @@ final class CallDecoder {
         Reply reply = call.reply();
         HostCommand core = call.core();
         if (core.hasAuthority()) {
-            return untyped(call, Ascii.toLowerCase(core.getAuthority().getCommandCase().name()), quoted(AuthorityCommands.Command.decode(core.getAuthority().toByteString()).toString()));
+            return untyped(call, Ascii.toLowerCase(core.getAuthority().getCommandCase().name()), inWords(core.getAuthority().toByteString()));
         } else if (request.service() == CoreCommands.TAG) {
             return untyped(call, Ascii.toLowerCase(core.getCommandCase().name()), bytes(request.payload()));
         }
@@ -91,11 +94,20 @@ final class CallDecoder {
             return untyped(call, services.getOrDefault(request.service(), "tag-" + request.service()), bytes(request.payload()));
         }
         Optional<ApiSchema.Entry> entry = Optional.ofNullable(requests.get(named.get().name()))
-                .filter(unused -> !reply.is(CoreStatus.MALFORMED_COMMAND) && !reply.is(CoreStatus.TYPES_DIFFER));
+                .filter(unused -> !reply.is(CoreStatus.MALFORMED_COMMAND) && !reply.is(CoreStatus.TYPES_DIFFER))
+.filter(unused -> reply.effective() || request.payload().size() <= REFUSED_BYTES_MAX);
         Optional<String> body = entry.flatMap(known -> JsonDecoder.decoded(schema, named.get().body(), unused -> known.type()));
         Optional<String> answer = entry.filter(unused -> reply.isDone()).flatMap(known -> JsonDecoder.decoded(schema, reply.result(), unused -> known.answer().orElseThrow()));
         return new Shown(call, named.get().name(), body.orElseGet(() -> bytes(named.get().body())), answer.orElseGet(() -> explanation(reply)),
                 entry.filter(unused -> body.isPresent() && answer.isPresent()));
+    }
+
+    private static String inWords(ByteString change) {
+        try {
+            return quoted(AuthorityCommands.Command.decode(change).toString());
+        } catch (IllegalArgumentException e) {
+            return JsonDecoder.undecoded(change);
+        }
     }
 
     private static Shown untyped(AuditedCall call, String type, String request) {

@@ -1,0 +1,121 @@
+package org.kingcobra.bft.internal.history;
+
+import org.junit.jupiter.api.Test;
+import java.nio.file.Files;
+import org.kingcobra.bft.internal.message.Batch;
+import java.nio.file.Path;
+import java.util.List;
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import java.io.IOException;
+import java.util.Optional;
+import org.kingcobra.bft.GroupConfig;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static org.kingcobra.bft.internal.history.MadeHistory.withCheckpoint;
+import static org.kingcobra.bft.internal.history.MadeHistory.withDecisions;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+class HistoryProofTest {
+    private static final Stretch TRUE = MadeHistory.batches("bank C");
+    private static final Stretch FORGED = MadeHistory.batches("bank D");
+    private static final ByteString FIRST = withCheckpoint(TRUE.between(0, 10));
+    private static final ByteString SECOND = withCheckpoint(TRUE.between(10, 20));
+    private static final ByteString OPEN = withDecisions(TRUE.between(20, 30));
+
+    private final Path temporary;
+
+    HistoryProofTest(@TempDir Path temporary) {
+        this.temporary = temporary;
+    }
+
+    private HistoryProof read(GroupConfig trusted, ByteString... files) throws IOException {
+        Path parent = Files.createTempDirectory(temporary, "history");
+        HistoryFolder folder = HistoryFolder.in(parent, MadeHistory.ID, MadeHistory.ID);
+        Files.createDirectory(folder.path());
+        for (ByteString file : files) {
+            Files.write(folder.newFile(StretchCodec.decode(file, 0).start()), file.toByteArray());
+        }
+        return new HistoryProof(List.of(parent), trusted, new HistoryReplay.Listener() {});
+    }
+
+    private ChainPoint proven(ByteString... files) throws IOException {
+        return read(MadeHistory.TODAY, files).upTo(HistoryReplay.TO_THE_END).end();
+    }
+
+    private void assertRefused(String beginning, ByteString... files) {
+        String message = String.valueOf(assertThrows(HistoryException.class, () -> proven(files)).getMessage());
+        assertTrue(message.startsWith(beginning), message);
+    }
+
+    private static ByteString replaced(ByteString bytes, String from, String to) {
+        return ByteString.copyFrom(bytes.toString(ISO_8859_1).replace(from, to), ISO_8859_1);
+    }
+
+    /** As a forger would do it, who also renews the checksums. */
+    private static Stretch edited(Stretch stretch, String from, String to) {
+        return new Stretch(stretch.start(), stretch.steps().stream()
+                .map(step -> new Stretch.Step(Batch.of(List.of(replaced(step.batch().envelopes().get(0), from, to))), step.root(), step.decision(), step.after()))
+                .toList(), Optional.empty(), false);
+    }
+
+    @Test
+    void aCheckpointOfCurrentKeysProvesAllBeforeItAndDecisionsProveTheRest() throws IOException {
+        assertEquals(TRUE.end(), proven(FIRST, SECOND, OPEN));
+        assertEquals(TRUE.end(), read(MadeHistory.FOUNDED, FIRST, SECOND, OPEN).upTo(30).end());
+        assertEquals(20, proven(FIRST, SECOND, StretchCodec.compact(TRUE.between(20, 30))).sequence());
+    }
+
+    @Test
+    void retiredKeysProveNothingEvenIfTrueDecisionsOfCurrentKeysFollow() throws IOException {
+        ByteString[] forgery = {withCheckpoint(FORGED.between(0, 10)), withDecisions(FORGED)};
+        assertEquals(0, proven(forgery).sequence());
+        assertEquals(FORGED.end(), read(MadeHistory.FOUNDED, forgery).upTo(30).end(), "an old group.yaml still trusts them");
+    }
+
+    @Test
+    void aForgedStretchDoesNotLeadToTheTrueCheckpoint() throws IOException {
+        ByteString forged = withCheckpoint(FORGED.between(0, 10));
+        assertRefused("one of the batches 1 to 10", forged, SECOND, OPEN);
+        assertEquals(TRUE.end(), proven(forged, FIRST, SECOND, OPEN));
+    }
+
+    @Test
+    void aTrueCertificateDoesNotCoverAnotherManifest() throws IOException {
+        HistoryCheckpointProto swapped = MadeHistory.checkpoint(FORGED.end()).toBuilder().setCertificate(MadeHistory.checkpoint(TRUE.end()).getCertificate()).build();
+        assertEquals(0, proven(StretchCodec.compact(FORGED).concat(StretchCodec.entry(swapped))).sequence());
+    }
+
+    @Test
+    void anAlteredBatchIsNamed() {
+        assertRefused("batch 5 is altered", replaced(FIRST, "bank C", "bank D"), SECOND, OPEN);
+        assertRefused("batch 5 was altered", StretchCodec.compact(edited(TRUE.between(0, 10), "bank C", "bank D")), SECOND, OPEN);
+        assertRefused("batch 25 was altered", FIRST, SECOND, withDecisions(edited(TRUE.between(20, 30), "command 25", "command 52")));
+    }
+
+    @Test
+    void missingBatchesAreNamed() {
+        assertRefused("the history lacks batches 1 to 10:", SECOND, OPEN);
+        assertRefused("the history lacks batches 11 to 20:", FIRST, OPEN);
+        assertRefused("the history lacks batch 21:", FIRST, SECOND, withDecisions(TRUE.between(21, 30)));
+        assertRefused("batch 30 is altered, cut off", FIRST, SECOND, OPEN.substring(0, OPEN.size() - 1));
+    }
+
+    @Test
+    void overlappingAndTornFilesCompleteEachOther() throws IOException {
+        assertEquals(TRUE.end(), proven(withDecisions(TRUE.between(0, 13)), SECOND, OPEN.substring(0, OPEN.size() / 2), withDecisions(TRUE.between(22, 30))));
+    }
+
+    @Test
+    void anyDamagedByteLeavesOnlyTrueBatches() {
+        for (int i = 0; i < FIRST.size(); i++) {
+            byte[] bytes = FIRST.toByteArray();
+            bytes[i] = (byte) ~bytes[i];
+            Stretch read = StretchCodec.decode(ByteString.copyFrom(bytes), 0);
+            assertTrue(read.isDamaged() && (read.steps().isEmpty() || TRUE.passes(read.end())), "byte " + i);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package org.kingcobra.bft.internal.history;
+
+import org.junit.jupiter.api.Test;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.List;
+import com.google.protobuf.ByteString;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class HoleFillingTest {
+    private static final Stretch TRUE = MadeHistory.batches("bank C");
+    private static final StretchIndex.Hole HOLE = new StretchIndex.Hole(2, TRUE.between(0, 10).end());
+    private static final List<Integer> PEERS = List.of(1, 2, 3);
+
+    private final HoleFilling filling = new HoleFilling();
+
+    @Test
+    void onlyBatchesThatLeadToTheOwnChainHeadCount() {
+        for (Stretch wrong : List.of(MadeHistory.batches("bank D").between(2, 10), TRUE.between(2, 9), TRUE.between(10, 10))) {
+            assertEquals(Optional.empty(), filling.onResponse(1, HOLE, MadeHistory.withDecisions(wrong), 0));
+        }
+        assertEquals(Optional.of(TRUE.between(2, 10)), filling.onResponse(2, HOLE, MadeHistory.withDecisions(TRUE.between(0, 10)), 0));
+    }
+
+    @Test
+    void peersTakeTurnsAndAFaultyOneWaitsLongerThanAnEmptyOne() {
+        assertEquals(List.of(1, 2, 3, 1), Stream.generate(() -> filling.nextPeer(PEERS, 0).orElseThrow()).limit(4).toList());
+        assertEquals(Optional.empty(), filling.onResponse(1, HOLE, ByteString.EMPTY, 0));
+        assertEquals(Optional.empty(), filling.onResponse(2, HOLE, ByteString.copyFromUtf8("nonsense"), 0));
+        filling.onSilence(3, 0);
+        assertEquals(Optional.empty(), filling.nextPeer(PEERS, 0));
+        assertEquals(Optional.of(1), filling.nextPeer(PEERS, HoleFilling.RETRY_MICROS));
+        assertEquals(Optional.of(2), filling.nextPeer(PEERS, HoleFilling.PENALTY_MICROS));
+    }
+
+    @Test
+    void theBatchesOfADivergedReplicaAreFetchedAgain() {
+        StretchIndex<Stretch> index = new StretchIndex<>(file -> file);
+        for (Stretch own : List.of(MadeHistory.batches("bank D").between(0, 8), TRUE.between(20, 30))) {
+            index.add(own, own.start(), own.end());
+        }
+        for (String expected : List.of("batches 9 to 20", "batches 1 to 8")) {
+            StretchIndex.Hole hole = index.route(0, TRUE.end()).hole().orElseThrow();
+            assertEquals(expected, hole.toString());
+            Stretch fetched = TRUE.between(hole.after(), hole.end().sequence());
+            index.add(fetched, fetched.start(), fetched.end());
+        }
+        assertEquals(Optional.empty(), index.route(0, TRUE.end()).hole());
+    }
+}
