@@ -1,9 +1,14 @@
 package org.kingcobra.bft.internal.history;
 
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.crypto.Ed25519;
+import com.google.common.collect.Sets;
+import org.kingcobra.bft.membership.ConfigurationChain;
+
 import java.io.IOException;
 import java.util.stream.Stream;
 import java.util.concurrent.TimeoutException;
-import java.util.Collection;
+
 import java.nio.file.Files;
 import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.model.Digest;
@@ -52,7 +57,7 @@ public final class HistoryKeeper implements AutoCloseable {
     public interface Host {
         int replicaId();
 
-        Collection<Integer> peers();
+        ConfigurationChain configurations();
 
         /** Asks a peer's {@link HistoryKeeper#answer}, and opens links if there are none. */
         Future<ByteString> ask(int peer, HistoryRequestProto request);
@@ -72,7 +77,7 @@ public final class HistoryKeeper implements AutoCloseable {
     private final FolderLock lock;
     private final HistoryWriter writer;
     private final StretchIndex<Path> index = new StretchIndex<>(HistoryFolder::read);
-    private final HoleFilling filling = new HoleFilling();
+    private final HoleFilling filling;
     private final Set<Integer> askers = ConcurrentHashMap.newKeySet();
     private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
     private final ScheduledExecutorService upkeep;
@@ -91,6 +96,7 @@ public final class HistoryKeeper implements AutoCloseable {
      */
     public HistoryKeeper(Path parent, GroupConfig group, Digest history, Host host) throws IOException {
         this.host = host;
+ filling = new HoleFilling(() -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(history));
         folder = HistoryFolder.in(parent, group.genesis().groupId(), history);
         start = ChainPoint.startOf(group).sequence();
         Files.createDirectories(folder.path());
@@ -113,7 +119,7 @@ public final class HistoryKeeper implements AutoCloseable {
             boolean hasMore = true;
             while (hasMore && !upkeep.isShutdown()) {
                 HistoryWriter.Progress progress = writer.takeProgress();
-                progress.closed().stream().takeWhile(file -> !upkeep.isShutdown()).forEach(this::check);
+                progress.closed().stream().takeWhile(file -> !upkeep.isShutdown()).forEach(file -> add(file, HistoryFolder.read(file)));
                 Optional<StretchIndex.Hole> hole = findHole(progress.reach());
                 compactUpTo(progress.checkpoint());
                 hasMore = hole.isPresent() && !progress.isFailing() && fetch(hole.get());
@@ -125,8 +131,7 @@ public final class HistoryKeeper implements AutoCloseable {
         }
     }
 
-    private void check(Path file) {
-        Stretch stretch = HistoryFolder.read(file);
+    private void add(Path file, Stretch stretch) {
         index.add(file, stretch.start(), stretch.end());
         if (stretch.isDamaged() && !upkeep.isShutdown()) {
             LOG.warn("replica {} cannot read {} after batch {}, and takes later batches from its log or its peers", host.replicaId(), file, stretch.end().sequence());
@@ -173,7 +178,7 @@ public final class HistoryKeeper implements AutoCloseable {
 
     /** Returns false if no peer can be asked now. */
     private boolean fetch(StretchIndex.Hole hole) throws IOException, InterruptedException {
-        Optional<Integer> peer = filling.nextPeer(host.peers(), nowMicros());
+        Optional<Integer> peer = filling.nextPeer(Sets.filter(host.configurations().newest().members().keySet(), id -> id != host.replicaId()), nowMicros());
         if (peer.isEmpty()) {
             return false;
         }
@@ -182,8 +187,8 @@ public final class HistoryKeeper implements AutoCloseable {
             Optional<Stretch> proven = filling.onResponse(peer.get(), hole, response, nowMicros());
             if (proven.isPresent()) {
                 Path file = folder.newFile(proven.get().start());
-                folder.write(file, StretchCodec.compact(proven.get()));
-                index.add(file, proven.get().start(), proven.get().end());
+                folder.write(file, StretchCodec.encode(proven.get()));
+ add(file, proven.get());
             } else if (!response.isEmpty()) {
                 host.suspect(peer.get(), "it sent batches that are not in the group's history");
             }
@@ -216,7 +221,7 @@ public final class HistoryKeeper implements AutoCloseable {
                 .map(HistoryFolder::read)
                 .filter(stretch -> stretch.passes(end) && !stretch.start().equals(end))
                 .findFirst()
-                .map(stretch -> StretchCodec.compact(stretch.between(request.getAfter(), end.sequence())))
+                .map(stretch -> StretchCodec.encode(stretch.between(request.getAfter(), end.sequence())))
                 .orElse(ByteString.EMPTY);
     }
 

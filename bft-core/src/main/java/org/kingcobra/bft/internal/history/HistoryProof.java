@@ -175,7 +175,7 @@ final class HistoryProof {
             if (stretch.passes(point)) {
                 Stretch rest = stretch.between(point.sequence(), stretch.end().sequence());
                 long last = rest.steps().parallelStream()
-                        .filter(step -> step.decision().filter(decision -> isAbout(decision, step) && counts(decision, SignedKind.ACCEPT)).isEmpty())
+                        .filter(step -> step.decision().filter(decision -> step.isSubjectOf(decision) && counts(decision, SignedKind.ACCEPT)).isEmpty())
                         .findFirst()
                         .map(step -> step.after().sequence() - 1)
                         .orElse(rest.end().sequence());
@@ -207,15 +207,8 @@ final class HistoryProof {
         }
     }
 
-    private static boolean isAbout(Certificate decision, Stretch.Step step) {
-        return decision.sequence() == step.after().sequence() && decision.digest().equals(step.batch().digest());
-    }
-
     private boolean isAltered(Stretch.Step step) {
-        return step.decision()
-                .filter(decision -> !isAbout(decision, step)
-                        || (signers(decision).knows(decision.slot().membership()) && !decision.isValid(signers(decision), SignedKind.ACCEPT)))
-                .isPresent();
+        return step.decision().filter(decision -> step.hasFalseDecision(signers(decision))).isPresent();
     }
 
     private Membership signers(Certificate certificate) {

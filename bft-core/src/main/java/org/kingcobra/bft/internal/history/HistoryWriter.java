@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.history;
 
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+
 import java.io.IOException;
 import com.google.protobuf.ByteString;
 import org.slf4j.Logger;
@@ -58,6 +60,7 @@ public final class HistoryWriter {
     private @Nullable OpenFile open;
     private long openBytes;
     private long checkpoint;
+    private Optional<HistoryCheckpointProto> unwritten = Optional.empty();
     private OptionalLong failedAtNanos = OptionalLong.empty();
 
     HistoryWriter(HistoryFolder folder, int replicaId) throws IOException {
@@ -83,16 +86,26 @@ public final class HistoryWriter {
         executed = Optional.of(after);
         if (!isStored) {
             write(before, StretchCodec.entry(new Stretch.Step(decided.batch(), execution.tree().root(), Optional.of(decided.certificate()), after)));
+ writeCheckpoint();
         }
     }
 
     /** On a stable checkpoint, before the log is cut. */
     public synchronized void certify(Snapshot snapshot, ConfigurationChain chain) {
-        executed.ifPresent(point -> write(point, StretchCodec.entry(SignedHead.encode(snapshot, chain))));
-        if (open != null) {
+        unwritten = Optional.of(SignedHead.encode(snapshot, chain));
+        writeCheckpoint();
+    }
+
+    /** The newest checkpoint waits for an open file, because fetched batches may have no other proof. */
+    private void writeCheckpoint() {
+        if (open != null && unwritten.isPresent()) {
             try {
+                ByteString entry = StretchCodec.entry(unwritten.get());
+                open.out().write(entry.toByteArray());
                 open.out().getFD().sync();
-                checkpoint = snapshot.sequence();
+                openBytes += entry.size();
+                checkpoint = unwritten.get().getCertificate().getSlot().getSequence();
+                unwritten = Optional.empty();
             } catch (IOException e) {
                 failed(e);
                 closeFile();

@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.history;
 
+import org.kingcobra.bft.internal.message.Membership;
+import java.util.function.Supplier;
+
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.Map;
@@ -21,7 +24,13 @@ final class HoleFilling {
     static final long PENALTY_MICROS = 60_000_000;
 
     private final Map<Integer, Long> pausedUntilMicros = new TreeMap<>();
+    private final Supplier<Membership> signers;
     private int lastAsked = -1;
+
+    /** @param signers supplies any membership that knows all configurations so far */
+    HoleFilling(Supplier<Membership> signers) {
+        this.signers = signers;
+    }
 
     /** Peers take turns, so a faulty one cannot hold up the others by sending little. Empty while all are paused. */
     Optional<Integer> nextPeer(Collection<Integer> peers, long nowMicros) {
@@ -39,7 +48,7 @@ final class HoleFilling {
     /** On a response, which may be any bytes: the batches to store, if they lead to the hole's end. */
     Optional<Stretch> onResponse(int peer, StretchIndex.Hole hole, ByteString response, long nowMicros) {
         Stretch sent = StretchCodec.decode(response, 0);
-        if (!sent.steps().isEmpty() && sent.end().equals(hole.end()) && fitsOneFile(sent)) {
+        if (!sent.steps().isEmpty() && sent.end().equals(hole.end()) && fitsOneFile(sent) && hasTrueDecisions(sent)) {
             return Optional.of(sent.between(hole.after(), hole.end().sequence()));
         }
         pausedUntilMicros.put(peer, nowMicros + (response.isEmpty() ? RETRY_MICROS : PENALTY_MICROS));
@@ -48,7 +57,13 @@ final class HoleFilling {
 
     /** A faulty peer could compress so many true batches that their file would be too large to read. */
     private static boolean fitsOneFile(Stretch sent) {
-        return sent.steps().stream().mapToLong(step -> step.batch().bytes()).sum() <= StretchCodec.BYTES_MAX / 2;
+        return sent.steps().stream().mapToLong(step -> StretchCodec.entry(step).size()).sum() <= StretchCodec.BYTES_MAX / 2;
+    }
+
+    /** The replica needs no decisions, but an auditor does until the next checkpoint. */
+    private boolean hasTrueDecisions(Stretch sent) {
+        Membership known = signers.get();
+        return sent.steps().stream().allMatch(step -> !step.hasFalseDecision(known) && step.decision().stream().allMatch(decision -> known.knows(decision.slot().membership())));
     }
 
     void onSilence(int peer, long nowMicros) {

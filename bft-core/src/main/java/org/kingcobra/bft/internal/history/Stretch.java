@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.history;
 
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.SignedKind;
+
 import org.kingcobra.bft.model.Digest;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -21,7 +24,17 @@ record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointPro
      *
      * @param root of its answers and events
      */
-    record Step(Batch batch, Digest root, Optional<Certificate> decision, ChainPoint after) {}
+    record Step(Batch batch, Digest root, Optional<Certificate> decision, ChainPoint after) {
+        boolean isSubjectOf(Certificate certificate) {
+            return certificate.sequence() == after.sequence() && certificate.digest().equals(batch.digest());
+        }
+
+        /** Whether it has a decision that is invalid, or is about another batch. Unknown keys leave that open. */
+        boolean hasFalseDecision(Membership any) {
+            return decision.filter(signed -> !isSubjectOf(signed)
+                    || (any.knows(signed.slot().membership()) && !signed.isValid(any.numbered(signed.slot().membership()), SignedKind.ACCEPT))).isPresent();
+        }
+    }
 
     static Stretch unreadable(long after) {
         return new Stretch(new ChainPoint(after, Digest.ZERO), List.of(), Optional.empty(), true);

@@ -61,6 +61,13 @@ final class StretchCodec {
         return framed(HistoryEntryProto.newBuilder().setCheckpoint(checkpoint));
     }
 
+    /** The form that keeps the decisions, if there are any. A large state's next checkpoint may be far away. */
+    static ByteString encode(Stretch stretch) {
+        return stretch.hasDecisions()
+                ? entry(stretch.start()).concat(ByteString.copyFrom(stretch.steps().stream().map(StretchCodec::entry).toList()))
+                : compact(stretch);
+    }
+
     /**
      * The form without decisions. Batches of clock readings are compressed. The others are not, which keeps a busy replica fast,
      * and lets a reader name the very batch that is damaged.

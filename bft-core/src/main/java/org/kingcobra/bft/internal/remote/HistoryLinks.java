@@ -5,7 +5,7 @@ import org.kingcobra.bft.internal.runtime.Inbox;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.history.HistoryKeeper;
 import org.kingcobra.bft.internal.wire.BackupResponse;
-import java.util.Collection;
+
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.membership.ConfigurationChain;
 
@@ -28,11 +28,11 @@ final class HistoryLinks implements HistoryKeeper.Host {
     }
 
     @Override
-    public Collection<Integer> peers() {
-        return endpoint.configurations().newest().members().keySet().stream().filter(peer -> peer != replicaId()).toList();
-    }
+    public ConfigurationChain configurations() {
+ return endpoint.configurations();
+}
 
-    @Override
+@Override
     public Future<ByteString> ask(int peer, HistoryRequestProto request) {
         ConfigurationChain chain = endpoint.configurations();
         if (links == null || configuration != chain.newest().number()) {

@@ -146,6 +146,7 @@ public final class ReplicaNode {
             performTransfer(transfer.start(nowMicros));
         }
         booted.ifPresent(own -> performTransfer(transfer.complete(own, nowMicros)));
+        booted.ifPresent(io::certified);
         booted = Optional.empty();
         handle(new Event.Tick());
     }
@@ -715,6 +716,7 @@ public final class ReplicaNode {
         scheduleAfter(state);
         barrier.takeOver(CheckpointStates.snapshot(state));
         io.restored(executor);
+        io.certified(state);
         nextTransferMicros = nowMicros + 2 * config.order().statusMicros();
         events.add(new Event.Restored(state.checkpoint(), Rosters.current(executor), Rosters.next(executor)));
 

@@ -1,5 +1,9 @@
 package org.kingcobra.bft.internal.history;
 
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.crypto.Ed25519;
+
 import org.junit.jupiter.api.Test;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,7 +16,7 @@ class HoleFillingTest {
     private static final StretchIndex.Hole HOLE = new StretchIndex.Hole(2, TRUE.between(0, 10).end());
     private static final List<Integer> PEERS = List.of(1, 2, 3);
 
-    private final HoleFilling filling = new HoleFilling();
+    private final HoleFilling filling = new HoleFilling(() -> Membership.first(MadeHistory.TODAY.chain(), Ed25519.fastest()));
 
     @Test
     void onlyBatchesThatLeadToTheOwnChainHeadCount() {
@@ -46,5 +50,11 @@ class HoleFillingTest {
             index.add(fetched, fetched.start(), fetched.end());
         }
         assertEquals(Optional.empty(), index.route(0, TRUE.end()).hole());
+    }
+
+    @Test
+    void trueBatchesWithDecisionsOfAnotherHistoryAreRefused() {
+        HoleFilling other = new HoleFilling(() -> Membership.first(MadeHistory.TODAY.chain(), Ed25519.fastest()).inHistory(Digest.ZERO));
+        assertEquals(Optional.empty(), other.onResponse(1, HOLE, MadeHistory.withDecisions(TRUE.between(2, 10)), 0));
     }
 }

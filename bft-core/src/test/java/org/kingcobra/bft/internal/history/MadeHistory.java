@@ -95,8 +95,8 @@ final class MadeHistory {
 
     /** A file as a replica first writes it. */
     static ByteString withDecisions(Stretch stretch) {
-        return stretch.steps().stream().map(StretchCodec::entry).reduce(StretchCodec.entry(stretch.start()), ByteString::concat);
-    }
+        return StretchCodec.encode(stretch);
+}
 
     /** A compacted file that ends with its own checkpoint. */
     static ByteString withCheckpoint(Stretch stretch) {

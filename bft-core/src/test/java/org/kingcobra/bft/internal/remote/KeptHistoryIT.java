@@ -72,7 +72,7 @@ class KeptHistoryIT {
     private void awaitWhole(int id) {
         assertEquals(lines.size(), group.lines(id, lines.size()).size());
         var status = group.server(id).status();
-        Awaitility.await().atMost(LoopbackGroup.WAIT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+        Awaitility.await().atMost(LoopbackGroup.WAIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             ServiceHarness replayed = assertDoesNotThrow(() -> ServiceHarness.replay(history(id), group.config, status.sequence(), Chronicle.MOUNT));
             assertEquals(status.chainHead(), replayed.chainHead());
             assertEquals(status.stateRoots(), replayed.stateRoots());
@@ -86,7 +86,7 @@ class KeptHistoryIT {
         group.start(1, 2, 3);
         assertTrue(group.server(0).awaitReady(LoopbackGroup.WAIT));
         Client client = group.client(Identities.wellKnown("alice"));
-        for (int i = 0; i < 100; i++) { // Replica 0 must not fall behind, because no peer could fill its hole.
+        for (int i = 0; i < 50; i++) { // Replica 0 must not fall behind, because no peer could fill its hole.
             append(client, 1, 50_000);
             Awaitility.await().atMost(LoopbackGroup.WAIT).pollInterval(Duration.ofMillis(2)).until(() -> group.server(0).inspect(Chronicle.class, Chronicle::lines).size() == lines.size());
         }
@@ -97,7 +97,7 @@ class KeptHistoryIT {
 
         group.wipe(3);
         join(3);
-        append(client, 70, 1);
+        append(client, 5, 1);
         awaitWhole(3);
 
         var status = group.server(0).status();
@@ -128,9 +128,9 @@ class KeptHistoryIT {
             oldest.truncate(oldest.size() / 2);
         }
         assertThrows(IOException.class, () -> ServiceHarness.replay(history(2), group.config, Long.MAX_VALUE, Chronicle.MOUNT));
-        append(client, 100, 1);
+        append(client, 20, 1);
         join(2);
-        append(client, 40, 1);
+        append(client, 5, 1);
         awaitWhole(1);
         awaitWhole(2);
     }

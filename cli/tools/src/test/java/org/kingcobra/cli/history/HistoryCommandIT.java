@@ -261,7 +261,7 @@ class HistoryCommandIT {
 
     private List<String> history(int status, String trusted, String... options) {
         CommandRun run = CommandRun.of(Stream.concat(Stream.of("history", path("history-0"), "--config", path(trusted), "--service", Books.class.getName()), Stream.of(options)).toArray(String[]::new));
-        System.out.println(List.of(options)+run.out());
+        
         assertEquals(status, run.status(), run.toString());
         return run.lines();
     }
