@@ -110,7 +110,7 @@ public final class HistoryReplay {
         FutureTask<Result> task = new FutureTask<>(() -> replay.executeAll(List.copyOf(spans), last == TO_THE_END));
         new Thread(null, task, "kingcobra-replay", STACK_BYTES).start();
         try {
-            return Uninterruptibles.getUninterruptibly(task);
+            return requireNonNull(Uninterruptibles.getUninterruptibly(task));
         } catch (ExecutionException e) {
             Throwable cause = requireNonNull(e.getCause());
             if (cause instanceof UnfitServicesException || cause instanceof MalformedStateException) {

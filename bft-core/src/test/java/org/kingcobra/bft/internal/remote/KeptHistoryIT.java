@@ -55,7 +55,7 @@ class KeptHistoryIT {
     private void append(Client client, int count, int characters) {
         for (int i = 0; i < count; i++) {
             lines.add(lines.size() + "x".repeat(characters));
-            assertEquals(lines.size() - 1L, LoopbackGroup.append(client, Iterables.getLast(lines)));
+            assertEquals(lines.size() - 1L, LoopbackGroup.append(client, lines.get(lines.size() - 1)));
         }
     }
 

@@ -64,7 +64,7 @@ import java.sql.SQLException;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.Identities;
-import com.google.common.collect.Iterables;
+
 import java.util.List;
 import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,7 +132,7 @@ class HistoryCommandIT {
                 call.publish(book.account(), new Booked(book.amount(), call.now()));
                 return total.get();
             };
-            service.command(Book.class, add::apply);
+            service.command(Book.class, add);
             service.governed().command(Grant.class, (grant, call) -> add.apply(book(grant.amount()), call));
             service.query(Total.class, (query, reader) -> total.get());
             service.event(Booked.class);
@@ -178,7 +178,7 @@ class HistoryCommandIT {
 
     private Client client(Identity key) {
         clients.add(Clients.connect(config, key, ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT.toMillis())));
-        return Iterables.getLast(clients);
+        return clients.get(clients.size() - 1);
     }
 
     private Receipt<Long> save(String name, Receipt<Long> receipt) throws IOException {
