@@ -86,7 +86,7 @@ class ArchitectureTest {
             membership: crypto state wire
             schema: state
             signer: crypto
-        bft: crypto membership schema signer state
+            bft: crypto membership schema signer state
             admin: bft crypto membership schema state
             store: schema state
             typed: bft schema state store text
