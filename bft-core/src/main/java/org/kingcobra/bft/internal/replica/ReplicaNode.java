@@ -146,6 +146,7 @@ public final class ReplicaNode {
             performTransfer(transfer.start(nowMicros));
         }
         booted.ifPresent(own -> performTransfer(transfer.complete(own, nowMicros)));
+        booted.ifPresent(io::certified);
         booted = Optional.empty();
         handle(new Event.Tick());
     }
@@ -596,6 +597,7 @@ public final class ReplicaNode {
         Digest previousHead = executor.chainHead();
         Execution execution = io.execute(batch, () -> apply(batch));
         answers.add(previousHead, execution);
+        io.chained(new Message.Decided(effect.decision(), effect.batch()), previousHead, execution);
         io.executed(batch, execution);
         log.ifPresent(ReplicaLog::writeSlice);
         onStateChanged();
@@ -655,6 +657,7 @@ public final class ReplicaNode {
      * a later checkpoint.
      */
     private void keep(Snapshot snapshot) {
+        io.certified(snapshot);
         transfer.keep(snapshot);
         order.setStateBytes(
                 (long) snapshot.state().pages().size() * config.transfer().chunkBytes());
@@ -713,6 +716,7 @@ public final class ReplicaNode {
         scheduleAfter(state);
         barrier.takeOver(CheckpointStates.snapshot(state));
         io.restored(executor);
+        io.certified(state);
         nextTransferMicros = nowMicros + 2 * config.order().statusMicros();
         events.add(new Event.Restored(state.checkpoint(), Rosters.current(executor), Rosters.next(executor)));
 
