@@ -33,9 +33,12 @@ final class TutorialPage {
 
     private TutorialPage() {}
 
-    static void follow(String markdown, Terminal terminal) throws IOException { follow(markdown, terminal, () -> {}); }
+    static void follow(String markdown, Terminal terminal) throws IOException {
+        follow(markdown, terminal, () -> {});
+    }
 
-static void follow(String markdown, Terminal terminal, Runnable afterCommands) throws IOException { String file = "";
+    static void follow(String markdown, Terminal terminal, Runnable afterCommands) throws IOException {
+        String file = "";
         String output = "";
         Matcher next = FILE_OR_BLOCK.matcher(markdown);
         while (next.find()) {
@@ -50,8 +53,11 @@ static void follow(String markdown, Terminal terminal, Runnable afterCommands) t
                 case "sh" -> output = run(terminal, block, false);
                 case "sh fails" -> output = run(terminal, block, true);
                 case "text" -> assertTrue(shows(block, output), "the page shows\n" + block + "but got\n" + output);
-                default -> fail("a block is of the unknown kind '" + next.group(2) + "':\n" + block); }
-if (next.group(2).startsWith("sh")) { afterCommands.run(); }
+                default -> fail("a block is of the unknown kind '" + next.group(2) + "':\n" + block);
+            }
+            if (next.group(2).startsWith("sh")) {
+                afterCommands.run();
+            }
         }
     }
 

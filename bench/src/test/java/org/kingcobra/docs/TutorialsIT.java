@@ -1,10 +1,9 @@
 package org.kingcobra.docs;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.Closer;
@@ -60,24 +59,33 @@ class TutorialsIT {
             """;
 
     @Test
-    void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException { follow(PAGES, home, () -> {}); }
+    void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException {
+        follow(PAGES, home, () -> {});
+    }
 
-@Test
-void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
-KeyWatch keys = new KeyWatch(home.resolve("parties"));
-follow(List.of("four-parties"), home, keys::check);
+    @Test
+    void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
+        KeyWatch keys = new KeyWatch(home.resolve("parties"));
+        follow(List.of("four-parties"), home, keys::check);
 
-assertEquals(4 + 3 + 4 + 1 + 4, keys.count(), "parties, clerks, first replicas, a replaced one and recovered ones");
-assertTrue(Files.readAllLines(home.resolve("parties/Invoices.java")).size() <= 120);
-Files.copy(home.resolve("parties/acme/safe/authority.p12"), home.resolve("parties/mail/attachment"));
-assertThrows(AssertionError.class, keys::check);
-}
+        assertEquals(
+                4 + 3 + 4 + 1 + 4, keys.count(), "parties, clerks, first replicas, a replaced one and recovered ones");
+        assertTrue(Files.readAllLines(home.resolve("parties/Invoices.java")).size() <= 120);
+        Files.copy(home.resolve("parties/acme/safe/authority.p12"), home.resolve("parties/mail/attachment"));
+        assertThrows(AssertionError.class, keys::check);
+    }
 
-private static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException { writeClassPathJar(home.resolve("class-path.jar"));
+    private static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException {
+        writeClassPathJar(home.resolve("class-path.jar"));
         Map<String, String> environment = Map.of(
                 "ROOT", ROOT.toString(),
                 "HOME", home.toString(),
-                "PATH", home.resolve("bin") + File.pathSeparator + Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + System.getenv("PATH"),
+                "PATH",
+                        home.resolve("bin")
+                                + File.pathSeparator
+                                + Path.of(System.getProperty("java.home"), "bin")
+                                + File.pathSeparator
+                                + System.getenv("PATH"),
                 "JAVA_HOME", System.getProperty("java.home"),
                 "KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         int firstPort = firstFreePort();

@@ -30,7 +30,7 @@ public final class ReplicaOptions {
         identity = builder.identity;
         listen = builder.listen;
         tls = builder.tls;
-    history = builder.history;
+        history = builder.history;
         settings = builder.settings;
         limits = builder.limits;
     }
@@ -132,7 +132,7 @@ public final class ReplicaOptions {
         private Optional<Identity> identity = Optional.empty();
         private Optional<Address> listen = Optional.empty();
         private Optional<Path> tls = Optional.empty();
-    private Optional<Path> history = Optional.empty();
+        private Optional<Path> history = Optional.empty();
         private EngineSettings settings = EngineSettings.DEFAULT;
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
 
@@ -144,7 +144,7 @@ public final class ReplicaOptions {
             identity = options.identity;
             listen = options.listen;
             tls = options.tls;
-    history = options.history;
+            history = options.history;
             settings = options.settings;
             limits = options.limits;
         }

@@ -1,9 +1,8 @@
 package org.kingcobra.bft;
 
-import com.google.common.collect.ImmutableMap;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;

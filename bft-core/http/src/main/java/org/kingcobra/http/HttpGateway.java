@@ -1,11 +1,5 @@
 package org.kingcobra.http;
 
-import org.kingcobra.http.internal.GatewayApi;
-import org.kingcobra.bft.internal.runtime.Relay;
-import org.kingcobra.http.internal.TrustFile;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.http.internal.RelayApi;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
@@ -35,10 +29,15 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.http.internal.GatewayApi;
 import org.kingcobra.http.internal.HttpApi;
 import org.kingcobra.http.internal.HttpListener;
+import org.kingcobra.http.internal.RelayApi;
+import org.kingcobra.http.internal.TrustFile;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -225,7 +224,8 @@ public final class HttpGateway implements AutoCloseable {
          */
         public Builder checkAccess() {
             if (isRelay) {
-                checkArgument(token.isEmpty(), "a relay checks each caller's signature, and no token: remove the token");
+                checkArgument(
+                        token.isEmpty(), "a relay checks each caller's signature, and no token: remove the token");
                 checkArgument(servesCommands, "a relay cannot leave out commands: limit its services instead");
                 checkArgument(
                         address.getAddress().isLoopbackAddress() || tls.isPresent(),

@@ -2,7 +2,6 @@ package org.kingcobra.spring;
 
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.http.internal.HttpProblem;
-
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -1,8 +1,7 @@
 package org.kingcobra.spring;
 
-import java.util.Map;
-
 import java.nio.file.Path;
+import java.util.Map;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;

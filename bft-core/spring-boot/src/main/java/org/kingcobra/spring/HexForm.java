@@ -1,10 +1,10 @@
 package org.kingcobra.spring;
 
-import java.util.HexFormat;
-import org.kingcobra.bft.model.ClientId;
-import java.util.function.Function;
-import java.util.List;
 import com.google.protobuf.ByteString;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Function;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /** A type that JSON holds as hexadecimal digits, as the gateway's JSON does. */

@@ -21,7 +21,12 @@ import org.springframework.context.annotation.Import;
  */
 @AutoConfiguration
 @EnableConfigurationProperties(KingCobraProperties.class)
-@Import({EmbeddedConfiguration.class, NetworkConfiguration.class, ActuatorConfiguration.class, ControllerConfiguration.class})
+@Import({
+    EmbeddedConfiguration.class,
+    NetworkConfiguration.class,
+    ActuatorConfiguration.class,
+    ControllerConfiguration.class
+})
 public final class KingCobraAutoConfiguration {
     KingCobraAutoConfiguration() {}
 

@@ -1,10 +1,9 @@
 package org.kingcobra.spring;
 
-import java.util.Map;
-
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Durability;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -64,7 +63,9 @@ public record KingCobraProperties(
      * @param settings The settings of the services, by name. A group on several machines has them in its group.yaml.
      */
     public record EmbeddedProperties(
-            @DefaultValue("4") int replicas, @Nullable String folder, @DefaultValue Map<String, String> settings) {}
+            @DefaultValue("4") int replicas,
+            @Nullable String folder,
+            @DefaultValue Map<String, String> settings) {}
 
     /**
      * The properties under {@code kingcobra.replica}.

@@ -63,7 +63,8 @@ final class NetworkConfiguration {
     @ConditionalOnMissingBean
     ReplicaOptions kingcobraReplicaOptions(KingCobraProperties properties, GroupConfig config) {
         KingCobraProperties.ReplicaProperties replica = properties.replica();
-        String key = Optional.ofNullable(replica.key()).orElse(config.keys().nameOfReplica(replicaId(properties, config)));
+        String key =
+                Optional.ofNullable(replica.key()).orElse(config.keys().nameOfReplica(replicaId(properties, config)));
         ReplicaOptions.Builder options = ReplicaOptions.builder()
                 .identity(key(config, key, "kingcobra.replica.id, kingcobra.replica.key"))
                 .settings(ReplicaSettings.engine(properties.engine()));

@@ -1,7 +1,5 @@
 package org.kingcobra.spring;
 
-import org.kingcobra.bft.internal.runtime.Relay;
-
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -23,6 +21,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;

@@ -1,13 +1,13 @@
 package org.kingcobra.spring;
 
-import org.kingcobra.bft.model.ClientId;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.model.Digest;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.ByteString;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import tools.jackson.databind.exc.InvalidFormatException;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -1,23 +1,12 @@
 package org.kingcobra.spring;
 
-import org.kingcobra.bft.PartyCard;
-import org.kingcobra.bft.GroupOptions;
-import org.kingcobra.http.HttpGateway;
-import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.Consortium;
-import java.time.Instant;
-import org.kingcobra.bft.KeyFolder;
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.Backups;
-
-import org.springframework.web.bind.annotation.RequestBody;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.Closer;
+import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -33,6 +22,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,16 +41,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.http.HttpGateway;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -71,6 +69,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Whole applications on real sockets. bench/platforms runs this class on Spring Boot 3.5 and 4, so it uses what both have. */

@@ -89,9 +89,12 @@ public final class AuthorityCommands {
         }
 
         /** Whether the command hands the group over to other keys than this one. */
-public boolean dismisses(ClientId key) { return encoded.hasAuthority() && !encoded.getAuthority().getKeysList().contains(key.key()); }
+        public boolean dismisses(ClientId key) {
+            return encoded.hasAuthority()
+                    && !encoded.getAuthority().getKeysList().contains(key.key());
+        }
 
-/** The command in words, with all that it would change. */
+        /** The command in words, with all that it would change. */
         @Override
         public String toString() {
             return CommandText.of(encoded);

@@ -1,13 +1,7 @@
 package org.kingcobra.bft.testing;
 
-import org.kingcobra.bft.GroupConfig;
-import java.io.IOException;
-import org.kingcobra.bft.internal.history.HistoryReplay;
-import java.nio.file.Path;
-import static com.google.common.base.Preconditions.checkState;
-
-import org.kingcobra.bft.membership.Configuration;
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.base.Throwables;
@@ -15,6 +9,8 @@ import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +24,7 @@ import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -48,11 +45,13 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
@@ -122,9 +121,11 @@ public final class ServiceHarness {
      * @throws IOException if a batch is missing, altered or unproven, or the services give other results than the group did
      * @throws IllegalArgumentException if the batch is negative
      */
-    public static ServiceHarness replay(Path history, GroupConfig group, long lastBatch, Mount... mounts) throws IOException {
+    public static ServiceHarness replay(Path history, GroupConfig group, long lastBatch, Mount... mounts)
+            throws IOException {
         checkArgument(lastBatch >= 0, "expected a batch from 0, got %s", lastBatch);
-        HistoryReplay.Result result = HistoryReplay.run(List.of(history), group, List.of(mounts), lastBatch, new HistoryReplay.Listener() {});
+        HistoryReplay.Result result =
+                HistoryReplay.run(List.of(history), group, List.of(mounts), lastBatch, new HistoryReplay.Listener() {});
         if (result.shortfall().isPresent()) {
             throw new IOException(result.shortfall().get());
         }
@@ -241,7 +242,9 @@ public final class ServiceHarness {
     }
 
     private ByteString sign(Identity signer, int service, List<ByteString> payloads) {
-        long first = replayed.isPresent() ? executor.firstFreeOperation(signer.id()) : operationCounts.getOrDefault(signer.id(), 0L) + 1;
+        long first = replayed.isPresent()
+                ? executor.firstFreeOperation(signer.id())
+                : operationCounts.getOrDefault(signer.id(), 0L) + 1;
         operationCounts.put(signer.id(), first + payloads.size() - 1);
         List<RequestedOperation> operations = payloads.stream()
                 .map(payload -> new RequestedOperation(service, payload))
@@ -266,7 +269,8 @@ public final class ServiceHarness {
 
     /** The harness is a group of one replica, whose signature is a quorum. */
     private Receipt<ByteString> receipt(ByteString envelope) {
-        checkState(replayed.isEmpty(), "a replayed group gives no receipts, because the harness lacks its replicas' keys");
+        checkState(
+                replayed.isEmpty(), "a replayed group gives no receipts, because the harness lacks its replicas' keys");
         Execution execution = apply(List.of(envelope));
         Reply reply = deliver(execution).get(0);
         ByteString attestation = SignedReplies.attestation(genesis, 0, execution);
@@ -338,10 +342,13 @@ public final class ServiceHarness {
     private Reply executeAsVoters(ByteString command) {
         Configuration current = executor.configuration();
         List<ByteString> envelopes = current.voters().stream()
-                .<Identity>map(id -> replayed.isPresent() ? new Keyless(current.key(id).orElseThrow()) : REPLICA)
+                .<Identity>map(
+                        id -> replayed.isPresent() ? new Keyless(current.key(id).orElseThrow()) : REPLICA)
                 .map(voter -> sign(voter, CoreCommands.TAG, List.of(command)))
                 .toList();
-        return orderTogether(envelopes).stream().reduce((one, next) -> one.isDone() ? next : one).orElseThrow();
+        return orderTogether(envelopes).stream()
+                .reduce((one, next) -> one.isDone() ? next : one)
+                .orElseThrow();
     }
 
     /**
@@ -420,7 +427,8 @@ public final class ServiceHarness {
      */
     public ServiceHarness restoredCopy(Mount... release) {
         List<Mount> next = List.of(release);
-        ServiceHarness copy = replayed.map(group -> new ServiceHarness(group, next, HistoryReplay.executorOf(group, next)))
+        ServiceHarness copy = replayed.map(
+                        group -> new ServiceHarness(group, next, HistoryReplay.executorOf(group, next)))
                 .orElseGet(() -> new ServiceHarness(genesis, next));
         try {
             copy.executor.restore(executor.snapshot());

@@ -153,13 +153,15 @@ class ProofFileTest {
     }
 
     @Test
-void oneReplicaWithAllItsPastKeysIsNoQuorum() {
-Identity third = Identities.wellKnown("third key");
-ConfigurationChain chain = REPLACED.trusting(List.of(ChainLink.unsigned(REPLACED.newest().with(0, new Configuration.Member(third.id(), "", true)))));
-assertRefused("not the voters of any one configuration", BATCH.file(0, List.of(REPLICAS.get(0), NEW, third)), chain);
-}
+    void oneReplicaWithAllItsPastKeysIsNoQuorum() {
+        Identity third = Identities.wellKnown("third key");
+        ConfigurationChain chain = REPLACED.trusting(List.of(
+                ChainLink.unsigned(REPLACED.newest().with(0, new Configuration.Member(third.id(), "", true)))));
+        assertRefused(
+                "not the voters of any one configuration", BATCH.file(0, List.of(REPLICAS.get(0), NEW, third)), chain);
+    }
 
-/** Three of ten replicas may be faulty, and they can sign any batch as a quorum of the first four. */
+    /** Three of ten replicas may be faulty, and they can sign any batch as a quorum of the first four. */
     @Test
     void anOldQuorumProvesNothingOnceTheGroupToleratesAsManyFaults() {
         Configuration grown = CHAIN.newest();

@@ -1,19 +1,16 @@
 package org.kingcobra.cli;
 
-import java.io.InputStream;
-import java.net.URI;
-
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -26,6 +23,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -195,7 +194,8 @@ public final class ServiceOptions {
         if (Files.isRegularFile(path) && path.toString().endsWith(".jar")) {
             try (ZipFile jar = new ZipFile(path.toFile())) {
                 if (jar.getEntry(BOOT_CLASSES) != null) {
-                    urls.add(URI.create("jar:" + path.toUri() + "!/" + BOOT_CLASSES).toURL());
+                    urls.add(URI.create("jar:" + path.toUri() + "!/" + BOOT_CLASSES)
+                            .toURL());
                 }
                 for (ZipEntry library : jar.stream()
                         .filter(entry -> entry.getName().startsWith("BOOT-INF/lib/") && !entry.isDirectory())

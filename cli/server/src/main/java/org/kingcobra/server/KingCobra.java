@@ -1,7 +1,5 @@
 package org.kingcobra.server;
 
-import org.kingcobra.cli.group.TrustCommand;
-
 import java.util.List;
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;
@@ -20,6 +18,7 @@ import org.kingcobra.cli.group.RecoverCommand;
 import org.kingcobra.cli.group.ReplicaCommand;
 import org.kingcobra.cli.group.SchemaCommand;
 import org.kingcobra.cli.group.StatusCommand;
+import org.kingcobra.cli.group.TrustCommand;
 
 /** The entry point of the server's archive: the commands that run and operate a group. */
 public final class KingCobra {

@@ -1,44 +1,44 @@
 package org.kingcobra.server;
 
-import org.kingcobra.bft.Clients;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.cli.ServiceOptions;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.idempotency.RequestIds;
-import java.nio.file.Path;
-import org.kingcobra.bft.Replicas;
-import java.util.List;
-import org.kingcobra.cli.CommandRun;
-import org.kingcobra.bft.ReplicaServer;
-import java.nio.file.Files;
-import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.GroupConfig;
-import java.time.Duration;
-import java.net.InetAddress;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.Client;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.cli.StandardServices;
-import org.kingcobra.bft.schema.RecordCodec;
-import java.io.IOException;
-import java.util.Map;
-import java.io.ByteArrayOutputStream;
-import java.net.ServerSocket;
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Backups;
-import org.kingcobra.bft.Address;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.StandardServices;
 
 /** The replica has the mounts that the Spring starter gives it: the application's service, and request ids. */
 @Timeout(600)
@@ -93,7 +93,9 @@ class BootJarRecoveryIT {
         try (Client client = Clients.connect(config, Identities.wellKnown("shop"), patient)) {
             ByteString add = new NamedRequest("Add", ByteString.EMPTY).encode();
             return RecordCodec.of(Long.class)
-                    .decode(RequestIds.execute(client, id, NamedRequest.TAG, add).orThrow().result());
+                    .decode(RequestIds.execute(client, id, NamedRequest.TAG, add)
+                            .orThrow()
+                            .result());
         }
     }
 

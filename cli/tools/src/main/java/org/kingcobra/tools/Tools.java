@@ -1,7 +1,5 @@
 package org.kingcobra.tools;
 
-import org.kingcobra.cli.history.HistoryCommand;
-
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;
 import org.kingcobra.cli.console.ConsoleCommand;
@@ -10,6 +8,7 @@ import org.kingcobra.cli.equilibrium.EquilibriumCommand;
 import org.kingcobra.cli.flow.ExportCommand;
 import org.kingcobra.cli.flow.FlowCommand;
 import org.kingcobra.cli.fuse.FuseCommand;
+import org.kingcobra.cli.history.HistoryCommand;
 import org.kingcobra.cli.legacy.EventNetCommand;
 import org.kingcobra.cli.legacy.ImportLedgerCommand;
 import org.kingcobra.cli.legacy.ImportQueueCommand;

@@ -2,7 +2,6 @@ package org.kingcobra.http.internal;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpHeaders;
-
 import io.netty.handler.codec.http.HttpRequest;
 
 /** The requests that an {@link HttpListener} serves. Every method is safe to call from any thread. */

@@ -1,44 +1,43 @@
 package org.kingcobra.http.internal;
 
-import com.google.common.util.concurrent.UncheckedExecutionException;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import org.kingcobra.bft.GroupStoppedException;
 import com.google.common.base.Throwables;
-import io.netty.handler.codec.http.HttpVersion;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import org.kingcobra.bft.model.Decoded;
-import com.google.common.cache.CacheBuilder;
-import com.google.protobuf.InvalidProtocolBufferException;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.NamedRequest;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpMethod;
-import com.google.common.cache.CacheLoader;
-import java.util.List;
-import org.kingcobra.bft.Describe;
 import io.netty.handler.codec.http.HttpHeaders;
-import org.kingcobra.bft.CoreStatus;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.internal.execution.Envelope;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.schema.ApiSchema;
-import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.internal.util.Wire;
-import org.kingcobra.bft.Client;
-import com.google.common.cache.LoadingCache;
-import org.kingcobra.bft.GroupClosedException;
-import org.kingcobra.bft.internal.runtime.Relay;
-import java.util.function.Consumer;
-import org.kingcobra.bft.internal.typed.ReadEvents;
-import java.util.Map;
-import org.kingcobra.bft.idempotency.IdempotencyService;
-
-import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupStoppedException;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.runtime.Relay;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.schema.ApiSchema;
 
 /**
  * Relays envelopes that callers have signed, and returns their receipts (docs/how-to/call-with-your-own-key.md). It signs
@@ -160,7 +159,8 @@ public final class RelayApi extends GatewayApi {
         try {
             HostCommand command = Wire.parse(HostCommand.getDefaultInstance(), operation.payload());
             return command.hasSeating()
-                    || isServed(command.getRead().getService(), command.getRead().getQuery());
+                    || isServed(
+                            command.getRead().getService(), command.getRead().getQuery());
         } catch (InvalidProtocolBufferException e) {
             return false;
         }
@@ -177,7 +177,8 @@ public final class RelayApi extends GatewayApi {
     private boolean isListed(String name) {
         return services.stream().map(ReadEvents::nameFor).anyMatch(name::equals)
                 || schema.getUnchecked(true).entries().stream()
-                        .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT && entry.name().equals(name))
+                        .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT
+                                && entry.name().equals(name))
                         .map(ApiSchema.Entry::service)
                         .anyMatch(service -> services.contains(service) && !service.equals(IdempotencyService.NAME));
     }

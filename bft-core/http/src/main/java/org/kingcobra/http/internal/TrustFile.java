@@ -1,18 +1,17 @@
 package org.kingcobra.http.internal;
 
-import com.google.common.collect.Maps;
-import org.kingcobra.bft.CoreStatus;
-import java.util.HexFormat;
-import java.util.Arrays;
-import java.util.TreeMap;
-import com.google.protobuf.ByteString;
-import java.util.Map;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.schema.ApiSchema;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
-
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.ApiSchema;
 
 /** All that a caller must know from another source than its gateway, as JSON (docs/reference/relay.md). */
 public final class TrustFile {

@@ -1,31 +1,31 @@
 package org.kingcobra.http.internal;
 
-import org.kingcobra.bft.Clients;
-import org.kingcobra.bft.Consortium;
-import java.util.HashMap;
-import org.kingcobra.bft.PartyCard;
-import org.kingcobra.http.HttpGateway;
-import java.nio.file.Path;
-import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.model.Identity;
-import java.util.ArrayDeque;
-import org.kingcobra.bft.ReplicaOptions;
-import java.util.List;
-import org.kingcobra.bft.ReplicaServer;
-import java.util.Deque;
-import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.GroupConfig;
-import java.net.InetAddress;
-import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Identities;
 import com.google.common.io.Closer;
 import java.io.IOException;
-import java.util.Map;
-import java.time.Instant;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.http.HttpGateway;
 
 /** Four parties whose replicas run {@link Notes} on loopback. Each party's key is the well-known one of its name. */
 final class FourParties implements AutoCloseable {
@@ -42,14 +42,16 @@ final class FourParties implements AutoCloseable {
         List<PartyCard> cards = new ArrayList<>();
         try (Closer held = Closer.create()) {
             for (String name : NAMES) {
-                int port = held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress())).getLocalPort();
+                int port = held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                        .getLocalPort();
                 cards.add(PartyCard.sign(
                         name, Identities.wellKnown(name), voter(name), new Address("127.0.0.1", port), Instant.now()));
             }
         }
         config = new Consortium(cards, 3).found(GroupConfig.Rules.usual(), Map.of(), folder);
         for (String name : NAMES) {
-            ReplicaOptions options = ReplicaOptions.builder().identity(voter(name)).build();
+            ReplicaOptions options =
+                    ReplicaOptions.builder().identity(voter(name)).build();
             ReplicaServer replica = Replicas.join(config, replicas.size(), options, Notes.mounts());
             replicas.add(replica);
             closing.push(replica::crash);

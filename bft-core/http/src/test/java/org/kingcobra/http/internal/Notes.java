@@ -1,15 +1,14 @@
 package org.kingcobra.http.internal;
 
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
-
-import org.kingcobra.bft.Command;
 
 /** A service in which each party reads only its own notes. */
 public final class Notes {
@@ -31,7 +30,8 @@ public final class Notes {
         service.command(Put.class, (put, call) -> {
             call.require(!put.text().isEmpty(), Refusal.EMPTY, "write something");
             Look place = new Look(call.party().orElse("nobody"), put.box());
-            Note note = new Note(call.client(), put.text(), notes.get(place).map(Note::count).orElse(0L) + 1);
+            Note note = new Note(
+                    call.client(), put.text(), notes.get(place).map(Note::count).orElse(0L) + 1);
             notes.put(place, note);
             call.publish(place.party(), note);
             return note;

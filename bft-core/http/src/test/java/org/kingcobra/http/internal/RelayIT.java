@@ -1,56 +1,56 @@
 package org.kingcobra.http.internal;
 
-import org.kingcobra.bft.RequestedOperation;
-import java.net.URI;
-import org.junit.jupiter.api.BeforeAll;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.verify.Proven;
-import org.kingcobra.bft.membership.AuthorityCommands;
-import org.kingcobra.bft.model.Digest;
-import org.junit.jupiter.api.AfterAll;
-import java.net.Socket;
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.GroupOptions;
-import org.kingcobra.http.HttpGateway;
-import java.nio.file.Path;
-import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.model.Identity;
-import java.util.List;
-import org.kingcobra.bft.model.Decoded;
-import org.junit.jupiter.api.TestInstance;
-import org.kingcobra.bft.internal.typed.ReadEvents;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.runtime.Relay;
-import java.time.Duration;
-import com.google.protobuf.ByteString;
-import java.net.InetAddress;
-import org.kingcobra.bft.Client;
-import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.bft.Identities;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.charset.StandardCharsets;
-import java.net.InetSocketAddress;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.schema.RecordCodec;
-import java.io.IOException;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.wire.SignedEnvelope;
-import java.util.function.Function;
-import java.util.Optional;
-import org.kingcobra.bft.ReplicaGroup;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.runtime.Relay;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.http.HttpGateway;
 
 /** Callers of several parties, behind a relay that belongs to a third one. */
 @Timeout(600)
@@ -94,8 +94,13 @@ class RelayIT {
 
     private static RequestedOperation events(String party) {
         ReadEvents query = new ReadEvents(
-                ReadEvents.Start.OLDEST, ReadEvents.Position.START, List.of(NamedRequest.topic(Notes.Note.class, party)));
-        return read(new NamedRequest(ReadEvents.nameFor("notes"), RecordCodec.of(ReadEvents.class).encode(query)).encode());
+                ReadEvents.Start.OLDEST,
+                ReadEvents.Position.START,
+                List.of(NamedRequest.topic(Notes.Note.class, party)));
+        return read(new NamedRequest(
+                        ReadEvents.nameFor("notes"),
+                        RecordCodec.of(ReadEvents.class).encode(query))
+                .encode());
     }
 
     private ByteString signed(Identity key, RequestedOperation... operations) {
@@ -104,7 +109,8 @@ class RelayIT {
     }
 
     private HttpResponse<byte[]> send(HttpRequest.Builder request) {
-        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()).join();
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                .join();
     }
 
     private HttpResponse<byte[]> get(String url) {
@@ -126,7 +132,8 @@ class RelayIT {
         HttpResponse<byte[]> response = post(relay, envelope);
         assertResponse(200, "receipt", response);
         Decoded<Proven> checked = ProofFile.verify(ByteString.copyFrom(response.body()), group.config.chain());
-        return assertInstanceOf(Proven.Answered.class, checked.toOptional().orElseThrow()).reply();
+        return assertInstanceOf(Proven.Answered.class, checked.toOptional().orElseThrow())
+                .reply();
     }
 
     @Test
@@ -165,7 +172,9 @@ class RelayIT {
 
         assertResponse(202, "APPROVAL_RECORDED", censor.apply(group.gateway(group.party("bank"), false)));
         assertResponse(403, "NOT_THE_AUTHORITY", censor.apply(group.gateway(carrier, false)));
-        assertEquals("APPROVAL_RECORDED", relayed(signed(Identities.wellKnown("bank"), once)).statusName());
+        assertEquals(
+                "APPROVAL_RECORDED",
+                relayed(signed(Identities.wellKnown("bank"), once)).statusName());
     }
 
     @Test
@@ -226,7 +235,9 @@ class RelayIT {
         }
         assertResponse(404, "only relays", get(relay + "/notes/Look?party=cargo&box=safe"));
         assertResponse(404, "only relays", get(relay + "/notes/events/Note?subject=cargo"));
-        assertThrows(IllegalArgumentException.class, HttpGateway.builder("0.0.0.0", 0).relay(true)::checkAccess);
+        assertThrows(
+                IllegalArgumentException.class,
+                HttpGateway.builder("0.0.0.0", 0).relay(true)::checkAccess);
     }
 
     @Test

@@ -1,57 +1,57 @@
 package org.kingcobra.http.internal;
 
-import java.util.stream.IntStream;
-import java.util.HexFormat;
-import org.kingcobra.bft.internal.execution.CoseReceipt;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.BatchEntry;
-import java.util.TreeMap;
-import org.kingcobra.bft.schema.ApiSchema;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.verify.Proven;
-import org.kingcobra.bft.membership.ConfigurationChain;
-import java.util.Optional;
-import java.util.SortedMap;
-import org.kingcobra.bft.model.Digest;
-import com.google.common.collect.ImmutableSortedMap;
-import java.nio.file.Path;
-import org.kingcobra.bft.model.Identity;
-import java.math.BigDecimal;
-import org.kingcobra.bft.CoreStatus;
-import com.google.common.collect.Lists;
-import java.util.List;
-import org.kingcobra.bft.internal.execution.MerkleTree;
-import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.Query;
-import java.nio.file.Files;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.model.Genesis;
-import java.time.Duration;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.bft.Identities;
-import java.util.LinkedHashMap;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.schema.RecordCodec;
-import java.io.IOException;
-import java.util.Map;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import java.time.Instant;
-import com.google.protobuf.ByteString;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.Leaf;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
-import org.kingcobra.bft.internal.wire.OperationResult;
-import org.kingcobra.bft.internal.wire.HostCommand;
-import org.kingcobra.bft.Command;
-import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
-import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.BatchEntry;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.CoseReceipt;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.verify.Proven;
 
 /** The published vectors are what this library writes and accepts. {@code -Dkingcobra.renew=true} writes them anew. */
 class RelayVectorsTest {
@@ -64,7 +64,9 @@ class RelayVectorsTest {
     private static final int BATCH = 300;
     private static final ByteString RESULT = ByteString.copyFromUtf8("any result");
     private static final Genesis GENESIS = new Genesis(
-            SEED, IntStream.range(0, 4).mapToObj(id -> replica(id).id()).toList(), Optional.of(replica(9).id()));
+            SEED,
+            IntStream.range(0, 4).mapToObj(id -> replica(id).id()).toList(),
+            Optional.of(replica(9).id()));
     private static final ConfigurationChain FIRST = ConfigurationChain.of(GENESIS);
 
     public enum Colour {
@@ -120,7 +122,9 @@ class RelayVectorsTest {
         all.put("seed", hex(SEED)).put("result", hex(RESULT)).set("trust", trust);
         addReceipts(addRequests());
         ArrayNode roots = all.putArray("roots");
-        IntStream.rangeClosed(1, 20).forEach(count -> roots.add(hex(new MerkleTree(entries(count)).root().bytes())));
+        IntStream.rangeClosed(1, 20)
+                .forEach(count ->
+                        roots.add(hex(new MerkleTree(entries(count)).root().bytes())));
 
         String text = all.toPrettyString() + "\n";
         if (Boolean.getBoolean("kingcobra.renew")) {
@@ -130,18 +134,45 @@ class RelayVectorsTest {
     }
 
     private static List<ByteString> entries(int count) {
-        return IntStream.range(0, count).mapToObj(i -> ByteString.copyFrom(new byte[] {(byte) i})).toList();
+        return IntStream.range(0, count)
+                .mapToObj(i -> ByteString.copyFrom(new byte[] {(byte) i}))
+                .toList();
     }
 
     private static Sample zero() {
-        return new Sample(false, 0, 0, "", Colour.RED, ByteString.EMPTY, List.of(), List.of(), Optional.empty(), new Dot(),
-                Instant.EPOCH, Duration.ZERO, BigDecimal.ZERO, '\0');
+        return new Sample(
+                false,
+                0,
+                0,
+                "",
+                Colour.RED,
+                ByteString.EMPTY,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                new Dot(),
+                Instant.EPOCH,
+                Duration.ZERO,
+                BigDecimal.ZERO,
+                '\0');
     }
 
     private static Sample full() {
-        return new Sample(true, -1, Long.MIN_VALUE, Character.toString(0xFEFF) + Character.toString(0x1F40D), Colour.BLUE,
-                ByteString.fromHex("00"), List.of(0L, Long.MAX_VALUE), List.of("", "a"), Optional.of(0), new Circle(0.5),
-                Instant.ofEpochMilli(-1_500), Duration.ofMillis(-1_500), new BigDecimal("1.50"), 'x');
+        return new Sample(
+                true,
+                -1,
+                Long.MIN_VALUE,
+                Character.toString(0xFEFF) + Character.toString(0x1F40D),
+                Colour.BLUE,
+                ByteString.fromHex("00"),
+                List.of(0L, Long.MAX_VALUE),
+                List.of("", "a"),
+                Optional.of(0),
+                new Circle(0.5),
+                Instant.ofEpochMilli(-1_500),
+                Duration.ofMillis(-1_500),
+                new BigDecimal("1.50"),
+                'x');
     }
 
     /** Returns the first envelope. */
@@ -164,7 +195,10 @@ class RelayVectorsTest {
         ByteString first =
                 addEnvelope(query, CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, NamedRequest.payloadOf(find)));
         addEnvelope(command, NamedRequest.TAG, new NamedRequest(codec.name(), codec.encode(once)).encode());
-        addEnvelope(json.createObjectNode(), CoreCommands.TAG, HostCommand.newBuilder().setSeating(true).build().toByteString());
+        addEnvelope(
+                json.createObjectNode(),
+                CoreCommands.TAG,
+                HostCommand.newBuilder().setSeating(true).build().toByteString());
         return first;
     }
 
@@ -178,7 +212,9 @@ class RelayVectorsTest {
     private ByteString addEnvelope(ObjectNode vector, int service, ByteString payload) {
         ByteString bytes = sign(service, payload);
         all.withArray("envelopes")
-                .add(vector.put("instance", Long.toUnsignedString(INSTANCE)).put("number", NUMBER).put("bytes", hex(bytes)));
+                .add(vector.put("instance", Long.toUnsignedString(INSTANCE))
+                        .put("number", NUMBER)
+                        .put("bytes", hex(bytes)));
         return bytes;
     }
 
@@ -189,7 +225,8 @@ class RelayVectorsTest {
 
     /** Key 4 replaces key 0, key 5 stands by, and the authority gets a name. */
     private static ConfigurationChain changed(Map<Integer, Integer> endorsingKeys) {
-        Map<Integer, Configuration.Member> members = new TreeMap<>(FIRST.newest().members());
+        Map<Integer, Configuration.Member> members =
+                new TreeMap<>(FIRST.newest().members());
         members.put(0, new Configuration.Member(replica(4).id(), "acme.example:7000", true, false, "acme"));
         members.put(4, Configuration.Member.standby(replica(5).id(), ""));
         ClientId party = replica(9).id();
@@ -214,7 +251,8 @@ class RelayVectorsTest {
         files.put("a change that two have endorsed", done.file(changed(Map.of(1, 1, 2, 2)), 4, 1, 2));
         files.put("a change with a forged endorsement", done.file(changed(Map.of(0, 4, 1, 1, 2, 2)), 4, 1, 2));
         files.put("another history", new Answered(envelope, CoreStatus.DONE, SEED).file(FIRST, 0, 1, 2));
-        files.put("another request", new Answered(sign(1, SEED), CoreStatus.DONE, ByteString.EMPTY).file(FIRST, 0, 1, 2));
+        files.put(
+                "another request", new Answered(sign(1, SEED), CoreStatus.DONE, ByteString.EMPTY).file(FIRST, 0, 1, 2));
         files.put("put off", new Answered(envelope, CoreStatus.AHEAD, ByteString.EMPTY).file(FIRST, 0, 1, 2));
         files.forEach((name, file) -> {
             boolean isValid = ProofFile.verify(file, FIRST)
@@ -224,7 +262,11 @@ class RelayVectorsTest {
                             && hex(file).contains(hex(envelope)))
                     .isPresent();
             assertEquals(name.startsWith("a quorum"), isValid, name);
-            all.withArray("receipts").addObject().put("name", name).put("valid", isValid).put("file", hex(file));
+            all.withArray("receipts")
+                    .addObject()
+                    .put("name", name)
+                    .put("valid", isValid)
+                    .put("file", hex(file));
         });
     }
 
@@ -236,9 +278,13 @@ class RelayVectorsTest {
                     .setClient(CALLER.id().key())
                     .setInstance(INSTANCE)
                     .setFirstOperation(NUMBER)
-                    .addResults(OperationResult.newBuilder().setEffective(isDone).setStatus(status.code()).setResult(RESULT));
+                    .addResults(OperationResult.newBuilder()
+                            .setEffective(isDone)
+                            .setStatus(status.code())
+                            .setResult(RESULT));
             ByteString leaf = Leaf.newBuilder().setReply(reply).build().toByteString();
-            BatchEntry entry = new BatchEntry(FIRST.groupId().bytes(), BATCH, Digest.of(envelope).bytes(), MICROS, leaf);
+            BatchEntry entry = new BatchEntry(
+                    FIRST.groupId().bytes(), BATCH, Digest.of(envelope).bytes(), MICROS, leaf);
             MerkleTree tree = new MerkleTree(List.of(SEED, RESULT, entry.encode()));
             Attestation batch = Attestation.newBuilder()
                     .setGroup(FIRST.groupId().bytes())
@@ -251,9 +297,11 @@ class RelayVectorsTest {
             List<ByteString> path = Lists.transform(tree.path(2), Digest::bytes);
             List<CoseReceipt> receipts = IntStream.of(signers)
                     .mapToObj(RelayVectorsTest::replica)
-                    .map(key -> new CoseReceipt(key.id(), batch, 2, path, key.sign(CoseReceipt.signedBytes(key.id(), batch))))
+                    .map(key -> new CoseReceipt(
+                            key.id(), batch, 2, path, key.sign(CoseReceipt.signedBytes(key.id(), batch))))
                     .toList();
-            return ProofFile.of(ProofFile.Kind.RECEIPT, chain, CoseReceipt.fileParts(envelope, entry, receipts)).encode();
+            return ProofFile.of(ProofFile.Kind.RECEIPT, chain, CoseReceipt.fileParts(envelope, entry, receipts))
+                    .encode();
         }
     }
 }

@@ -1,33 +1,33 @@
 package org.kingcobra.http.internal;
 
-import org.junit.jupiter.api.TestInstance;
-import java.io.BufferedReader;
-import org.kingcobra.bft.membership.Authority;
-import java.io.File;
-import org.junit.jupiter.api.BeforeAll;
-import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.verify.Proven;
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.verify.ProofFile;
-import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.http.HttpGateway;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import com.google.common.io.Closer;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import java.util.List;
-import com.google.protobuf.ByteString;
-import com.google.common.base.Splitter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.base.Splitter;
+import com.google.common.io.Closer;
+import com.google.protobuf.ByteString;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.http.HttpGateway;
 
 /** Builds the TypeScript client, and runs it in Node.js and Chromium behind a gateway that tampers. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -78,7 +78,9 @@ class TypeScriptClientIT {
             GroupAuthority authority = new GroupAuthority(group.party(party));
             assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> authority.transferTo(unanimous));
         }
-        assertEquals(1, new GroupAuthority(group.party("cargo")).transferTo(unanimous).number());
+        assertEquals(
+                1,
+                new GroupAuthority(group.party("cargo")).transferTo(unanimous).number());
         gateway = group.gateway(group.connect(group.keyOf("bank")), true, "notes");
     }
 
@@ -124,7 +126,8 @@ class TypeScriptClientIT {
         } else if (report.startsWith("receipt ")) {
             return ProofFile.verify(ByteString.fromHex(argument), group.config.chain())
                     .match(
-                            proven -> "Java verifies the receipt: " + ((Proven.Answered) proven).reply().statusName() + "\n",
+                            proven -> "Java verifies the receipt: "
+                                    + ((Proven.Answered) proven).reply().statusName() + "\n",
                             reason -> reason + "\n");
         }
         return report + "\n";
@@ -143,7 +146,8 @@ class TypeScriptClientIT {
     private static String program(String... names) {
         String path = System.getenv().getOrDefault("PATH", "");
         return Stream.of(names)
-                .flatMap(name -> Splitter.on(File.pathSeparator).splitToStream(path).map(bin -> Path.of(bin, name)))
+                .flatMap(name ->
+                        Splitter.on(File.pathSeparator).splitToStream(path).map(bin -> Path.of(bin, name)))
                 .filter(Files::isExecutable)
                 .map(Path::toString)
                 .findFirst()

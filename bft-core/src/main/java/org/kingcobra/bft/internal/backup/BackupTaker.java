@@ -151,7 +151,7 @@ public final class BackupTaker {
                 .filter(refusal -> !refusal.isEmpty())
                 .toList();
         // Up to 2f replicas may not know yet that the key has joined the authority.
-if (refusals.size() >= asked.size().responsive()) {
+        if (refusals.size() >= asked.size().responsive()) {
             throw new IOException("the replicas refuse the backup: "
                     + CharMatcher.inRange(' ', '~').retainFrom(refusals.get(0)));
         }

@@ -1,9 +1,5 @@
 package org.kingcobra.bft.internal.backup;
 
-import java.util.TreeMap;
-import java.util.Map;
-import org.kingcobra.bft.state.ArchiveStore;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
@@ -13,9 +9,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.ArchiveStore;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
 

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.backup;
 
-import org.kingcobra.bft.internal.execution.Envelope;
-
 import com.google.common.base.Joiner;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
@@ -28,6 +26,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.LogSalvage;
@@ -286,7 +285,12 @@ public final class StoredGroup {
         Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(candidate.history());
         // Unlike a replica, this reader verifies each envelope. A command that a whole quorum has forged shows as a
         // difference.
-        BatchExecutor host = newExecutor(group, candidate.history(), new EnvelopeCheck(genesis.groupId(), Ed25519.fastest(), group.rules().envelopeBytesMax()), mounts);
+        BatchExecutor host = newExecutor(
+                group,
+                candidate.history(),
+                new EnvelopeCheck(
+                        genesis.groupId(), Ed25519.fastest(), group.rules().envelopeBytesMax()),
+                mounts);
         host.archive().keepIn(new FoundFiles(host.archive()));
         StoredHistory.Contents contents = candidate.contents().get();
         long membership = 0;
@@ -329,8 +333,11 @@ public final class StoredGroup {
     }
 
     /** An executor at a group's genesis, for a reader. Its pages and archive files go to a temporary file. */
-    public static BatchExecutor newExecutor(GroupRecord group, Digest history, Envelope.EnvelopeReader envelopes, List<Mount> mounts) {
-        BatchExecutor executor = BatchExecutor.upgradable(group.genesis(), envelopes, mounts, GroupRecord.hostRules(group.rules()), Ed25519.fastest()).inHistory(history);
+    public static BatchExecutor newExecutor(
+            GroupRecord group, Digest history, Envelope.EnvelopeReader envelopes, List<Mount> mounts) {
+        BatchExecutor executor = BatchExecutor.upgradable(
+                        group.genesis(), envelopes, mounts, GroupRecord.hostRules(group.rules()), Ed25519.fastest())
+                .inHistory(history);
         FilePage.Scratch scratch = new FilePage.Scratch();
         executor.archive().keepPagesIn(scratch);
         executor.archive().keepIn(new FilePage.ScratchFiles(scratch));

@@ -1,13 +1,12 @@
 package org.kingcobra.bft.internal.backup;
 
-import org.kingcobra.bft.GroupConfig;
-
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedMap;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.log.Recovered;

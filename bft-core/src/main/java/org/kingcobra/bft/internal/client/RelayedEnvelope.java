@@ -1,19 +1,18 @@
 package org.kingcobra.bft.internal.client;
 
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.execution.Envelope;
-import com.google.protobuf.ByteString;
-import java.util.Map;
-import java.util.Set;
-import org.kingcobra.bft.model.Digest;
 import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.List;
-
+import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The relaying of one envelope that another key has signed. It proceeds in rounds, and each begins with an offer to all voters.

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.embedded;
 
-import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
@@ -34,6 +33,7 @@ import org.kingcobra.bft.internal.runtime.PeerLog;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;

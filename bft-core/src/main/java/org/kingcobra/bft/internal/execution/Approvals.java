@@ -85,18 +85,22 @@ final class Approvals {
                 .findFirst()
                 .orElseGet(() -> new Proposal(lastNumber.get() + 1, command.getConfiguration(), encoded, List.of()));
         if (command.getProposal() != 0 && !open.contains(found.number())) {
-return Reply.refused(CoreStatus.PROPOSAL_REFUSED, "no open proposal has this number and this command"); }
-Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
+            return Reply.refused(CoreStatus.PROPOSAL_REFUSED, "no open proposal has this number and this command");
+        }
+        Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
         return command.hasRequest()
                 ? approveRequest(approved, own.key(), effect)
                 : approveChange(approved, own.key(), effect);
     }
 
     /** Another key's equal request is never in the way, or that key could block it by retracting and proposing it again. */
-private static boolean isMeant(Proposal equal, AuthorityCommandProto command, ClientId sender) {
-return command.getProposal() == 0 ? !command.hasRequest() || equal.approvers().contains(sender) : equal.number() == command.getProposal(); }
+    private static boolean isMeant(Proposal equal, AuthorityCommandProto command, ClientId sender) {
+        return command.getProposal() == 0
+                ? !command.hasRequest() || equal.approvers().contains(sender)
+                : equal.number() == command.getProposal();
+    }
 
-/** If the service refuses the command, its proposal stays open without the last approval. */
+    /** If the service refuses the command, its proposal stays open without the last approval. */
     private Reply approveRequest(Proposal proposal, ClientId sender, Supplier<Reply> effect) {
         if (!authority().isMetBy(proposal.approvers())) {
             return keep(proposal, sender);

@@ -1,8 +1,5 @@
 package org.kingcobra.bft.internal.execution;
 
-import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.Requester;
-
 import static org.kingcobra.bft.model.Invariants.check;
 import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
@@ -35,6 +32,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -51,6 +49,7 @@ import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
@@ -678,8 +677,7 @@ public final class BatchExecutor {
         env.journal.work().start(Long.MAX_VALUE);
         CoreState next = new CoreState(successor, env.journal, rules);
         next.inherit(env.state, Limits.operationMax(sequence), clockMicros);
-        FrozenState state = new FrozenState(
-                first, headOfSuccessor(successor.groupId(), chainHead));
+        FrozenState state = new FrozenState(first, headOfSuccessor(successor.groupId(), chainHead));
         next.space.addTo(state);
         env.services.spaces().forEach(space -> space.addTo(state));
         return state.image();

@@ -360,7 +360,7 @@ public final class CoreCommands {
         Reply reply = state.configurations.transfer(next);
         ByteString sender = ordered.client().key();
         boolean hasOneOwner = state.configurations.chain().newest().parties().isEmpty();
-if (reply.effective() && hasOneOwner && !next.getKeysList().contains(sender)) {
+        if (reply.effective() && hasOneOwner && !next.getKeysList().contains(sender)) {
             var unusedIfFull = state.permitted.edit(ordered, sender, /* permits= */ true);
         }
         return reply;

@@ -28,9 +28,9 @@ final class PermittedClients {
     static final int LISTED_MAX = 1 << 20;
 
     /** No party can have this name, so none can permit such a key again. */
-private static final PartyClient BANNED = new PartyClient("the group", /* isPermitted= */ false);
+    private static final PartyClient BANNED = new PartyClient("the group", /* isPermitted= */ false);
 
-private static final long DEPOSIT_STEPS_MAX = 1 << 13;
+    private static final long DEPOSIT_STEPS_MAX = 1 << 13;
 
     private final Configurations configurations;
     private final Journal journal;
@@ -167,9 +167,12 @@ private static final long DEPOSIT_STEPS_MAX = 1 << 13;
         }
         ClientId client =
                 new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())); // A slice would keep its envelope.
-        if (!permits && ofParties.contains(client)) { ofParties.put(client, BANNED);
-if (listed.contains(client)) { listed.remove(client); }
-return Reply.DONE;
+        if (!permits && ofParties.contains(client)) {
+            ofParties.put(client, BANNED);
+            if (listed.contains(client)) {
+                listed.remove(client);
+            }
+            return Reply.DONE;
         } else if (!listed.contains(client) && (!permits || listed.size() >= LISTED_MAX)) {
             return Reply.refused(
                     CoreStatus.RECONFIGURATION_REFUSED,

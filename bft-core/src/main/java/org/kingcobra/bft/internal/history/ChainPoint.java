@@ -1,12 +1,13 @@
 package org.kingcobra.bft.internal.history;
 
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.wire.HeadProto;
-import org.kingcobra.bft.internal.backup.Successor;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.internal.message.Batch;
 import static com.google.common.base.Preconditions.checkArgument;
+
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.backup.Successor;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.wire.HeadProto;
+import org.kingcobra.bft.model.Digest;
 
 /** The chain head after a batch. It covers every envelope, answer and event since the group's founding. */
 public record ChainPoint(long sequence, Digest head) {
@@ -28,7 +29,10 @@ public record ChainPoint(long sequence, Digest head) {
     }
 
     HeadProto encode() {
-        return HeadProto.newBuilder().setSequence(sequence).setChainHead(head.bytes()).build();
+        return HeadProto.newBuilder()
+                .setSequence(sequence)
+                .setChainHead(head.bytes())
+                .build();
     }
 
     /** Throws {@link IllegalArgumentException} if it is malformed. */

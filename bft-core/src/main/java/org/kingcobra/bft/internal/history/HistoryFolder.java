@@ -1,21 +1,20 @@
 package org.kingcobra.bft.internal.history;
 
-import java.io.IOException;
-import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
-import org.kingcobra.bft.model.Digest;
-import java.util.regex.Pattern;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
-import java.nio.file.Path;
-
-import java.io.FileOutputStream;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.Digest;
 
 /** The files of one history of one group, in a subfolder of their own. Files may overlap, and none is ever deleted. */
 record HistoryFolder(Path path, Digest history) {
@@ -49,12 +48,18 @@ record HistoryFolder(Path path, Digest history) {
     /** By ascending first batch. */
     List<Path> files() throws IOException {
         try (Stream<Path> children = Files.list(path)) {
-            return children.filter(file -> FILE.matcher(name(file)).matches()).sorted().toList();
+            return children.filter(file -> FILE.matcher(name(file)).matches())
+                    .sorted()
+                    .toList();
         }
     }
 
     Path newFile(ChainPoint start) {
-        return path.resolve(String.format(Locale.ROOT, "%018d-%08x.batches", start.sequence() + 1, ThreadLocalRandom.current().nextInt()));
+        return path.resolve(String.format(
+                Locale.ROOT,
+                "%018d-%08x.batches",
+                start.sequence() + 1,
+                ThreadLocalRandom.current().nextInt()));
     }
 
     /** A file that cannot be read counts as damaged. Such a file is read twice, because its replica may just be appending. */

@@ -1,44 +1,41 @@
 package org.kingcobra.bft.internal.history;
 
-import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.crypto.Ed25519;
-import com.google.common.collect.Sets;
-import org.kingcobra.bft.membership.ConfigurationChain;
-
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeoutException;
-
-import java.nio.file.Files;
-import java.util.concurrent.ConcurrentHashMap;
-import org.kingcobra.bft.model.Digest;
-import java.util.Set;
-import java.util.concurrent.Executors;
-import com.google.common.util.concurrent.MoreExecutors;
-import java.util.Map;
-import org.kingcobra.bft.internal.order.PeerRateLimit;
-import java.nio.file.Path;
-import org.kingcobra.bft.internal.util.FolderLock;
-import java.util.concurrent.ExecutorService;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.kingcobra.bft.GroupConfig;
-import java.util.Optional;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ExecutionException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-
-import org.kingcobra.bft.internal.wire.HistoryRequestProto;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.order.PeerRateLimit;
+import org.kingcobra.bft.internal.util.FolderLock;
+import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Looks after a replica's history folder. One thread checks each closed file, compacts it and fills holes. Another serves the
@@ -96,14 +93,18 @@ public final class HistoryKeeper implements AutoCloseable {
      */
     public HistoryKeeper(Path parent, GroupConfig group, Digest history, Host host) throws IOException {
         this.host = host;
- filling = new HoleFilling(() -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(history));
+        filling = new HoleFilling(
+                () -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(history));
         folder = HistoryFolder.in(parent, group.genesis().groupId(), history);
         start = ChainPoint.startOf(group).sequence();
         Files.createDirectories(folder.path());
         HistoryFolder.sync(parent);
         writer = new HistoryWriter(folder, host.replicaId());
         lock = FolderLock.take(folder.path(), "lock", "replica");
-        ThreadFactory threads = new ThreadFactoryBuilder().setDaemon(true).setNameFormat("kingcobra-history-%d").build();
+        ThreadFactory threads = new ThreadFactoryBuilder()
+                .setDaemon(true)
+                .setNameFormat("kingcobra-history-%d")
+                .build();
         serving = Executors.newSingleThreadExecutor(threads);
         upkeep = Executors.newSingleThreadScheduledExecutor(threads);
         var unused = upkeep.scheduleWithFixedDelay(this::turn, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
@@ -119,7 +120,9 @@ public final class HistoryKeeper implements AutoCloseable {
             boolean hasMore = true;
             while (hasMore && !upkeep.isShutdown()) {
                 HistoryWriter.Progress progress = writer.takeProgress();
-                progress.closed().stream().takeWhile(file -> !upkeep.isShutdown()).forEach(file -> add(file, HistoryFolder.read(file)));
+                progress.closed().stream()
+                        .takeWhile(file -> !upkeep.isShutdown())
+                        .forEach(file -> add(file, HistoryFolder.read(file)));
                 Optional<StretchIndex.Hole> hole = findHole(progress.reach());
                 compactUpTo(progress.checkpoint());
                 hasMore = hole.isPresent() && !progress.isFailing() && fetch(hole.get());
@@ -134,7 +137,11 @@ public final class HistoryKeeper implements AutoCloseable {
     private void add(Path file, Stretch stretch) {
         index.add(file, stretch.start(), stretch.end());
         if (stretch.isDamaged() && !upkeep.isShutdown()) {
-            LOG.warn("replica {} cannot read {} after batch {}, and takes later batches from its log or its peers", host.replicaId(), file, stretch.end().sequence());
+            LOG.warn(
+                    "replica {} cannot read {} after batch {}, and takes later batches from its log or its peers",
+                    host.replicaId(),
+                    file,
+                    stretch.end().sequence());
         } else if (stretch.hasDecisions()) {
             uncompacted.put(file, stretch.end().sequence());
         }
@@ -144,10 +151,13 @@ public final class HistoryKeeper implements AutoCloseable {
         if (reach.equals(completeTo)) {
             return Optional.empty();
         }
-        Optional<StretchIndex.Hole> hole = index.route(start, reach.orElseThrow()).hole();
+        Optional<StretchIndex.Hole> hole =
+                index.route(start, reach.orElseThrow()).hole();
         host.lacks(hole.map(found -> found.end().sequence() - found.after()).orElse(0L));
         if (hole.isPresent()) {
-            warn("lacks " + hole.get() + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder, and restart it");
+            warn(
+                    "lacks " + hole.get()
+                            + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder, and restart it");
         } else {
             if (completeTo.isEmpty() || warnedAtMicros.isPresent()) {
                 LOG.info("replica {} has a complete history in {}", host.replicaId(), folder.path());
@@ -160,14 +170,16 @@ public final class HistoryKeeper implements AutoCloseable {
     }
 
     private void warn(String what) {
-        if (!upkeep.isShutdown() && (warnedAtMicros.isEmpty() || nowMicros() - warnedAtMicros.getAsLong() >= WARNING_MICROS)) {
+        if (!upkeep.isShutdown()
+                && (warnedAtMicros.isEmpty() || nowMicros() - warnedAtMicros.getAsLong() >= WARNING_MICROS)) {
             warnedAtMicros = OptionalLong.of(nowMicros());
             LOG.warn("replica {} {}", host.replicaId(), what);
         }
     }
 
     private void compactUpTo(long checkpoint) throws IOException {
-        for (Path file : List.copyOf(Maps.filterValues(uncompacted, last -> last <= checkpoint).keySet())) {
+        for (Path file : List.copyOf(
+                Maps.filterValues(uncompacted, last -> last <= checkpoint).keySet())) {
             Stretch stretch = HistoryFolder.read(file);
             if (!stretch.isDamaged()) {
                 folder.write(file, StretchCodec.compact(stretch));
@@ -178,17 +190,20 @@ public final class HistoryKeeper implements AutoCloseable {
 
     /** Returns false if no peer can be asked now. */
     private boolean fetch(StretchIndex.Hole hole) throws IOException, InterruptedException {
-        Optional<Integer> peer = filling.nextPeer(Sets.filter(host.configurations().newest().members().keySet(), id -> id != host.replicaId()), nowMicros());
+        Optional<Integer> peer = filling.nextPeer(
+                Sets.filter(host.configurations().newest().members().keySet(), id -> id != host.replicaId()),
+                nowMicros());
         if (peer.isEmpty()) {
             return false;
         }
         try {
-            ByteString response = host.ask(peer.get(), HoleFilling.request(hole)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            ByteString response =
+                    host.ask(peer.get(), HoleFilling.request(hole)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             Optional<Stretch> proven = filling.onResponse(peer.get(), hole, response, nowMicros());
             if (proven.isPresent()) {
                 Path file = folder.newFile(proven.get().start());
                 folder.write(file, StretchCodec.encode(proven.get()));
- add(file, proven.get());
+                add(file, proven.get());
             } else if (!response.isEmpty()) {
                 host.suspect(peer.get(), "it sent batches that are not in the group's history");
             }
@@ -206,7 +221,8 @@ public final class HistoryKeeper implements AutoCloseable {
         if (serving.isShutdown() || !askers.add(asker)) {
             return CompletableFuture.completedFuture(ByteString.EMPTY);
         }
-        return CompletableFuture.supplyAsync(() -> responses.take(asker, 1, nowMicros()) ? find(request) : ByteString.EMPTY, serving)
+        return CompletableFuture.supplyAsync(
+                        () -> responses.take(asker, 1, nowMicros()) ? find(request) : ByteString.EMPTY, serving)
                 .whenComplete((response, failure) -> askers.remove(asker));
     }
 
@@ -217,7 +233,9 @@ public final class HistoryKeeper implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             return ByteString.EMPTY;
         }
-        return Stream.concat(index.holding(end.sequence()).stream().map(StretchIndex.Piece::file), writer.openFile().stream())
+        return Stream.concat(
+                        index.holding(end.sequence()).stream().map(StretchIndex.Piece::file),
+                        writer.openFile().stream())
                 .map(HistoryFolder::read)
                 .filter(stretch -> stretch.passes(end) && !stretch.start().equals(end))
                 .findFirst()

@@ -1,27 +1,26 @@
 package org.kingcobra.bft.internal.history;
 
-import java.io.IOException;
-import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.crypto.Ed25519;
-import java.util.Comparator;
-import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.bft.Succession;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.message.SignedKind;
-import java.util.Optional;
-import org.kingcobra.bft.internal.message.Certificate;
-import java.util.OptionalLong;
 import com.google.common.collect.Lists;
-import java.util.List;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.TreeMap;
-import java.util.Objects;
 import java.util.ArrayList;
-
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Succession;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.history.StretchIndex.Piece;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Finds out which batches of one group its files prove, without executing any. Retired keys may have leaked, so only three things
@@ -42,16 +41,20 @@ final class HistoryProof {
      * @param checkpoint the one that covers them, but for the last
      * @param stored the last batch in the files, proven or not
      */
-    record Span(GroupConfig group, Digest history, List<Piece<Path>> pieces, Optional<SignedHead> checkpoint, long stored) {
+    record Span(
+            GroupConfig group, Digest history, List<Piece<Path>> pieces, Optional<SignedHead> checkpoint, long stored) {
         ChainPoint end() {
-            return pieces.isEmpty() ? ChainPoint.startOf(group) : pieces.get(pieces.size() - 1).end();
+            return pieces.isEmpty()
+                    ? ChainPoint.startOf(group)
+                    : pieces.get(pieces.size() - 1).end();
         }
     }
 
     private record Scanned(Piece<Path> piece, Optional<HistoryCheckpointProto> checkpoint, boolean isDamaged) {
         static Scanned of(Path file) {
             Stretch stretch = HistoryFolder.read(file);
-            return new Scanned(new Piece<>(file, stretch.start(), stretch.end()), stretch.checkpoint(), stretch.isDamaged());
+            return new Scanned(
+                    new Piece<>(file, stretch.start(), stretch.end()), stretch.checkpoint(), stretch.isDamaged());
         }
     }
 
@@ -91,12 +94,16 @@ final class HistoryProof {
         for (Path parent : parents) {
             folders.addAll(HistoryFolder.allIn(parent, id));
         }
-        group.history().ifPresent(only -> folders.removeIf(folder -> !folder.history().equals(only)));
-        List<Digest> histories = folders.stream().map(HistoryFolder::history).distinct().toList();
+        group.history()
+                .ifPresent(only -> folders.removeIf(folder -> !folder.history().equals(only)));
+        List<Digest> histories =
+                folders.stream().map(HistoryFolder::history).distinct().toList();
         if (histories.isEmpty() && group.succession().isEmpty()) {
-            throw new HistoryException("the history of group " + id.abbreviated() + " is missing, from batch 1 on: name the folder that one of its replicas got with --history");
+            throw new HistoryException("the history of group " + id.abbreviated()
+                    + " is missing, from batch 1 on: name the folder that one of its replicas got with --history");
         } else if (histories.size() > 1) {
-            throw new HistoryException("the folders hold several histories of the group, " + histories + ": add the line 'history: ID' of the true one to the group.yaml");
+            throw new HistoryException("the folders hold several histories of the group, " + histories
+                    + ": add the line 'history: ID' of the true one to the group.yaml");
         }
         return folders;
     }
@@ -114,14 +121,22 @@ final class HistoryProof {
 
     /** The batches of a lost group that its successor continues. */
     Span upTo(Succession succession) throws HistoryException {
-        return new Span(group, history, route(new ChainPoint(succession.sequence(), succession.chainHead())), Optional.empty(), index.last());
+        return new Span(
+                group,
+                history,
+                route(new ChainPoint(succession.sequence(), succession.chainHead())),
+                Optional.empty(),
+                index.last());
     }
 
     /** The batches of the trusted group itself. It looks no further than the proof of the batch {@code last} needs. */
     Span upTo(long last) throws HistoryException {
         Optional<SignedHead> checkpoint = checkpoints.stream()
-                .sorted(Comparator.<SignedHead, Boolean>comparing(each -> each.point().sequence() < last)
-                        .thenComparingLong(each -> each.point().sequence() < last ? -each.point().sequence() : each.point().sequence()))
+                .sorted(Comparator.<SignedHead, Boolean>comparing(
+                                each -> each.point().sequence() < last)
+                        .thenComparingLong(each -> each.point().sequence() < last
+                                ? -each.point().sequence()
+                                : each.point().sequence()))
                 .filter(each -> counts(each.certificate(), SignedKind.CHECKPOINT))
                 .findFirst();
         ChainPoint end = checkpoint.map(SignedHead::point).orElse(start);
@@ -151,19 +166,27 @@ final class HistoryProof {
         }
         Piece<Path> claim = claims.get(0);
         Stretch stretch = HistoryFolder.read(claim.file());
-        Optional<Long> altered = stretch.steps().stream().filter(this::isAltered).map(step -> step.after().sequence()).findFirst()
+        Optional<Long> altered = stretch.steps().stream()
+                .filter(this::isAltered)
+                .map(step -> step.after().sequence())
+                .findFirst()
                 .or(() -> HistoryReplay.firstForged(stretch, group));
-        throw altered(altered.map(sequence -> "batch " + sequence)
-                .orElse("one of the batches " + (claim.start().sequence() + 1) + " to " + hole.end().sequence() + ", or an earlier one,"), claim.file());
+        throw altered(
+                altered.map(sequence -> "batch " + sequence)
+                        .orElse("one of the batches " + (claim.start().sequence() + 1) + " to "
+                                + hole.end().sequence() + ", or an earlier one,"),
+                claim.file());
     }
 
     private static HistoryException altered(String which, Path file) {
-        return new HistoryException(which + " was altered, so " + file + " differs from what the group has signed" + USE_ANOTHER);
+        return new HistoryException(
+                which + " was altered, so " + file + " differs from what the group has signed" + USE_ANOTHER);
     }
 
     private void requireUndamaged(long sequence) throws HistoryException {
         if (damaged.containsKey(sequence)) {
-            throw new HistoryException("batch " + sequence + " is altered, cut off or unreadable in " + damaged.get(sequence) + USE_ANOTHER);
+            throw new HistoryException("batch " + sequence + " is altered, cut off or unreadable in "
+                    + damaged.get(sequence) + USE_ANOTHER);
         }
     }
 
@@ -175,14 +198,21 @@ final class HistoryProof {
             if (stretch.passes(point)) {
                 Stretch rest = stretch.between(point.sequence(), stretch.end().sequence());
                 long last = rest.steps().parallelStream()
-                        .filter(step -> step.decision().filter(decision -> step.isSubjectOf(decision) && counts(decision, SignedKind.ACCEPT)).isEmpty())
+                        .filter(step -> step.decision()
+                                .filter(decision -> step.isSubjectOf(decision) && counts(decision, SignedKind.ACCEPT))
+                                .isEmpty())
                         .findFirst()
                         .map(step -> step.after().sequence() - 1)
                         .orElse(rest.end().sequence());
-                runs.add(new Piece<>(piece.file(), point, rest.between(point.sequence(), last).end()));
+                runs.add(new Piece<>(
+                        piece.file(),
+                        point,
+                        rest.between(point.sequence(), last).end()));
             }
         }
-        return runs.stream().filter(run -> !run.end().equals(point)).max(Comparator.comparingLong(run -> run.end().sequence()));
+        return runs.stream()
+                .filter(run -> !run.end().equals(point))
+                .max(Comparator.comparingLong(run -> run.end().sequence()));
     }
 
     /** After the last proven batch the files may end, or go on with batches that a later checkpoint will cover. */
@@ -203,16 +233,21 @@ final class HistoryProof {
         requireUndamaged(Objects.requireNonNullElse(damaged.higherKey(last), last + 1));
         OptionalLong later = index.firstAfter(last);
         if (later.isPresent()) {
-            throw new HistoryException("the history lacks " + new StretchIndex.Hole(last, new ChainPoint(later.getAsLong() - 1, Digest.ZERO)) + USE_ANOTHER);
+            throw new HistoryException("the history lacks "
+                    + new StretchIndex.Hole(last, new ChainPoint(later.getAsLong() - 1, Digest.ZERO)) + USE_ANOTHER);
         }
     }
 
     private boolean isAltered(Stretch.Step step) {
-        return step.decision().filter(decision -> step.hasFalseDecision(signers(decision))).isPresent();
+        return step.decision()
+                .filter(decision -> step.hasFalseDecision(signers(decision)))
+                .isPresent();
     }
 
     private Membership signers(Certificate certificate) {
-        return Membership.first(chain, Ed25519.fastest()).inHistory(history).numbered(certificate.slot().membership());
+        return Membership.first(chain, Ed25519.fastest())
+                .inHistory(history)
+                .numbered(certificate.slot().membership());
     }
 
     /** As for a receipt: the signers that group.yaml does not know as retired must be a quorum, and outnumber today's faulty replicas. */
@@ -223,10 +258,15 @@ final class HistoryProof {
             return certificate.isValid(signers, kind);
         }
         long current = certificate.signatures().keySet().stream()
-                .filter(replica -> signers.isVoter(replica) && signers.configuration().key(replica)
-                        .filter(key -> trusted.votes(trusted.replicaIdOf(key)) && signers.isSignedBy(certificate, replica, key))
-                        .isPresent())
+                .filter(replica -> signers.isVoter(replica)
+                        && signers.configuration()
+                                .key(replica)
+                                .filter(key -> trusted.votes(trusted.replicaIdOf(key))
+                                        && signers.isSignedBy(certificate, replica, key))
+                                .isPresent())
                 .count();
-        return certificate.kind() == kind && current >= signers.size().quorum() && current > trusted.size().f();
+        return certificate.kind() == kind
+                && current >= signers.size().quorum()
+                && current > trusted.size().f();
     }
 }

@@ -1,29 +1,27 @@
 package org.kingcobra.bft.internal.history;
 
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
-
-import java.io.IOException;
-import com.google.protobuf.ByteString;
-import org.slf4j.Logger;
-import java.util.HashSet;
-import org.kingcobra.bft.membership.ConfigurationChain;
-import org.slf4j.LoggerFactory;
-import java.nio.file.Files;
-import org.kingcobra.bft.model.Digest;
-import java.util.Set;
-import java.util.Optional;
 import com.google.common.collect.Iterables;
-import org.jspecify.annotations.Nullable;
-import java.util.OptionalLong;
 import com.google.common.collect.Lists;
-import java.util.List;
-import java.nio.file.Path;
-import org.kingcobra.bft.internal.transfer.Snapshot;
-import org.kingcobra.bft.internal.execution.Execution;
-import java.util.ArrayList;
-
+import com.google.protobuf.ByteString;
 import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends a replica's batches to its history folder, on the replica's thread. It syncs them before a checkpoint may cut the log,
@@ -85,8 +83,11 @@ public final class HistoryWriter {
         }
         executed = Optional.of(after);
         if (!isStored) {
-            write(before, StretchCodec.entry(new Stretch.Step(decided.batch(), execution.tree().root(), Optional.of(decided.certificate()), after)));
- writeCheckpoint();
+            write(
+                    before,
+                    StretchCodec.entry(new Stretch.Step(
+                            decided.batch(), execution.tree().root(), Optional.of(decided.certificate()), after)));
+            writeCheckpoint();
         }
     }
 
@@ -149,8 +150,11 @@ public final class HistoryWriter {
 
     private void failed(IOException cause) {
         if (failedAtNanos.isEmpty()) {
-            LOG.error("replica {} cannot write its history to {} ({}). Free some space, or check the disk: it then fetches the missing batches from peers that keep a history",
-                    replicaId, folder.path(), cause.toString());
+            LOG.error(
+                    "replica {} cannot write its history to {} ({}). Free some space, or check the disk: it then fetches the missing batches from peers that keep a history",
+                    replicaId,
+                    folder.path(),
+                    cause.toString());
         }
         failedAtNanos = OptionalLong.of(System.nanoTime());
     }
@@ -175,7 +179,11 @@ public final class HistoryWriter {
     }
 
     synchronized Progress takeProgress() {
-        Progress progress = new Progress(List.copyOf(closed), open == null ? executed : Optional.of(open.start()), checkpoint, failedAtNanos.isPresent());
+        Progress progress = new Progress(
+                List.copyOf(closed),
+                open == null ? executed : Optional.of(open.start()),
+                checkpoint,
+                failedAtNanos.isPresent());
         closed.clear();
         return progress;
     }

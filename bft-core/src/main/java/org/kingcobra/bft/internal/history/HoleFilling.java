@@ -1,15 +1,13 @@
 package org.kingcobra.bft.internal.history;
 
-import org.kingcobra.bft.internal.message.Membership;
-import java.util.function.Supplier;
-
 import com.google.protobuf.ByteString;
-import java.util.Optional;
-import java.util.Map;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-
+import java.util.function.Supplier;
+import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 
 /**
@@ -36,13 +34,17 @@ final class HoleFilling {
     Optional<Integer> nextPeer(Collection<Integer> peers, long nowMicros) {
         Optional<Integer> next = peers.stream()
                 .filter(peer -> pausedUntilMicros.getOrDefault(peer, nowMicros) <= nowMicros)
-                .min(Comparator.<Integer, Boolean>comparing(peer -> peer <= lastAsked).thenComparingInt(peer -> peer));
+                .min(Comparator.<Integer, Boolean>comparing(peer -> peer <= lastAsked)
+                        .thenComparingInt(peer -> peer));
         next.ifPresent(peer -> lastAsked = peer);
         return next;
     }
 
     static HistoryRequestProto request(StretchIndex.Hole hole) {
-        return HistoryRequestProto.newBuilder().setAfter(hole.after()).setEnd(hole.end().encode()).build();
+        return HistoryRequestProto.newBuilder()
+                .setAfter(hole.after())
+                .setEnd(hole.end().encode())
+                .build();
     }
 
     /** On a response, which may be any bytes: the batches to store, if they lead to the hole's end. */
@@ -57,13 +59,20 @@ final class HoleFilling {
 
     /** A faulty peer could compress so many true batches that their file would be too large to read. */
     private static boolean fitsOneFile(Stretch sent) {
-        return sent.steps().stream().mapToLong(step -> StretchCodec.entry(step).size()).sum() <= StretchCodec.BYTES_MAX / 2;
+        return sent.steps().stream()
+                        .mapToLong(step -> StretchCodec.entry(step).size())
+                        .sum()
+                <= StretchCodec.BYTES_MAX / 2;
     }
 
     /** The replica needs no decisions, but an auditor does until the next checkpoint. */
     private boolean hasTrueDecisions(Stretch sent) {
         Membership known = signers.get();
-        return sent.steps().stream().allMatch(step -> !step.hasFalseDecision(known) && step.decision().stream().allMatch(decision -> known.knows(decision.slot().membership())));
+        return sent.steps().stream()
+                .allMatch(step -> !step.hasFalseDecision(known)
+                        && step.decision().stream()
+                                .allMatch(
+                                        decision -> known.knows(decision.slot().membership())));
     }
 
     void onSilence(int peer, long nowMicros) {

@@ -1,20 +1,19 @@
 package org.kingcobra.bft.internal.history;
 
-import org.kingcobra.bft.model.Digest;
-import java.util.Optional;
+import com.google.common.collect.Lists;
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.kingcobra.bft.internal.wire.CertificateProto;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
-import java.util.TreeMap;
-import java.util.SortedMap;
-import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.bft.internal.transfer.Snapshot;
-import org.kingcobra.bft.internal.wire.StateSummary;
-import com.google.common.collect.Lists;
-
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The chain head and the state that a checkpoint's certificate is about. Its signatures are not verified yet.
@@ -36,12 +35,17 @@ record SignedHead(Certificate certificate, ChainPoint point, SortedMap<String, D
     /** Empty unless the certificate is about this very manifest. The result shares no bytes with the manifest, which may be large. */
     static Optional<SignedHead> decode(HistoryCheckpointProto encoded) {
         try {
-            Digest manifest = new Manifest(encoded.getSummary(), encoded.getPages(), Lists.transform(encoded.getDigestsList(), Digest::new)).digest();
+            Digest manifest = new Manifest(
+                            encoded.getSummary(),
+                            encoded.getPages(),
+                            Lists.transform(encoded.getDigestsList(), Digest::new))
+                    .digest();
             StateSummary summary = StateSummary.parseFrom(encoded.getSummary());
             ChainPoint point = new ChainPoint(summary.getSequence(), new Digest(summary.getChainHead()));
             SortedMap<String, Digest> roots = new TreeMap<>();
             summary.getSpacesList().forEach(space -> roots.put(space.getName(), new Digest(space.getRoot())));
-            return MessageCodec.decodeCertificate(CertificateProto.parseFrom(encoded.getCertificate().toByteArray()))
+            return MessageCodec.decodeCertificate(
+                            CertificateProto.parseFrom(encoded.getCertificate().toByteArray()))
                     .filter(signed -> signed.digest().equals(manifest) && signed.sequence() == point.sequence())
                     .map(signed -> new SignedHead(signed, point, roots));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {

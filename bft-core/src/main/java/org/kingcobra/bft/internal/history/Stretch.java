@@ -1,15 +1,13 @@
 package org.kingcobra.bft.internal.history;
 
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
-
-import org.kingcobra.bft.model.Digest;
-import java.util.Optional;
-import org.kingcobra.bft.internal.message.Certificate;
-import java.util.List;
-import org.kingcobra.bft.internal.message.Batch;
-
 import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Consecutive batches, as one file or one response holds them. Their chain heads are computed and never read, so a trusted head
@@ -26,13 +24,17 @@ record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointPro
      */
     record Step(Batch batch, Digest root, Optional<Certificate> decision, ChainPoint after) {
         boolean isSubjectOf(Certificate certificate) {
-            return certificate.sequence() == after.sequence() && certificate.digest().equals(batch.digest());
+            return certificate.sequence() == after.sequence()
+                    && certificate.digest().equals(batch.digest());
         }
 
         /** Whether it has a decision that is invalid, or is about another batch. Unknown keys leave that open. */
         boolean hasFalseDecision(Membership any) {
             return decision.filter(signed -> !isSubjectOf(signed)
-                    || (any.knows(signed.slot().membership()) && !signed.isValid(any.numbered(signed.slot().membership()), SignedKind.ACCEPT))).isPresent();
+                            || (any.knows(signed.slot().membership())
+                                    && !signed.isValid(
+                                            any.numbered(signed.slot().membership()), SignedKind.ACCEPT)))
+                    .isPresent();
         }
     }
 
@@ -46,17 +48,25 @@ record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointPro
 
     /** Whether the point is the start, or follows one of the batches. */
     boolean passes(ChainPoint point) {
-        return point.sequence() >= start.sequence() && point.sequence() <= end().sequence() && at(point.sequence()).equals(point);
+        return point.sequence() >= start.sequence()
+                && point.sequence() <= end().sequence()
+                && at(point.sequence()).equals(point);
     }
 
     private ChainPoint at(long sequence) {
-        return sequence == start.sequence() ? start : steps.get((int) (sequence - start.sequence() - 1)).after();
+        return sequence == start.sequence()
+                ? start
+                : steps.get((int) (sequence - start.sequence() - 1)).after();
     }
 
     /** The batches after one sequence and up to another, which this stretch must pass. It has no checkpoint. */
     Stretch between(long after, long last) {
         long from = Math.min(Math.max(after, start.sequence()), last);
-        return new Stretch(at(from), steps.subList((int) (from - start.sequence()), (int) (last - start.sequence())), Optional.empty(), false);
+        return new Stretch(
+                at(from),
+                steps.subList((int) (from - start.sequence()), (int) (last - start.sequence())),
+                Optional.empty(),
+                false);
     }
 
     boolean hasDecisions() {

@@ -1,31 +1,31 @@
 package org.kingcobra.bft.internal.history;
 
-import org.kingcobra.bft.internal.util.Wire;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import java.io.IOException;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import org.kingcobra.bft.internal.wire.HostCommand;
-import org.kingcobra.bft.internal.message.Batch;
-import org.kingcobra.bft.model.Digest;
-import java.io.UncheckedIOException;
-import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.Optional;
-import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import java.nio.ByteBuffer;
-import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.wire.SignedEnvelope;
-import java.util.List;
-import java.util.ArrayList;
 import static com.google.common.base.Preconditions.checkArgument;
 
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
-import org.kingcobra.bft.internal.wire.HistoryEntryProto;
-import org.kingcobra.bft.internal.wire.HistoryBatchProto;
-import org.kingcobra.bft.internal.wire.HistoryBatchesProto;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.HistoryBatchProto;
+import org.kingcobra.bft.internal.wire.HistoryBatchesProto;
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.internal.wire.HistoryEntryProto;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.Digest;
 
 /** The bytes of a {@link Stretch}. Each entry follows its length and its CRC-32C. Any bytes decode, up to the first damage. */
 final class StretchCodec {
@@ -64,7 +64,10 @@ final class StretchCodec {
     /** The form that keeps the decisions, if there are any. A large state's next checkpoint may be far away. */
     static ByteString encode(Stretch stretch) {
         return stretch.hasDecisions()
-                ? entry(stretch.start()).concat(ByteString.copyFrom(stretch.steps().stream().map(StretchCodec::entry).toList()))
+                ? entry(stretch.start())
+                        .concat(ByteString.copyFrom(stretch.steps().stream()
+                                .map(StretchCodec::entry)
+                                .toList()))
                 : compact(stretch);
     }
 
@@ -91,17 +94,23 @@ final class StretchCodec {
 
     private static boolean isClockReading(ByteString envelope) {
         try {
-            EnvelopeBody body = EnvelopeBody.parseFrom(SignedEnvelope.parseFrom(envelope).getBody());
+            EnvelopeBody body =
+                    EnvelopeBody.parseFrom(SignedEnvelope.parseFrom(envelope).getBody());
             return body.getOperationsCount() == 1
                     && body.getOperations(0).getService() == CoreCommands.TAG
-                    && Wire.parse(HostCommand.getDefaultInstance(), body.getOperations(0).getPayload()).hasClockReading();
+                    && Wire.parse(
+                                    HostCommand.getDefaultInstance(),
+                                    body.getOperations(0).getPayload())
+                            .hasClockReading();
         } catch (InvalidProtocolBufferException e) {
             return false;
         }
     }
 
     private static HistoryBatchProto.Builder withoutDecision(Stretch.Step step) {
-        return HistoryBatchProto.newBuilder().addAllEnvelopes(step.batch().envelopes()).setRoot(step.root().bytes());
+        return HistoryBatchProto.newBuilder()
+                .addAllEnvelopes(step.batch().envelopes())
+                .setRoot(step.root().bytes());
     }
 
     private static ByteString deflated(HistoryBatchesProto batches) {
@@ -119,7 +128,11 @@ final class StretchCodec {
 
     private static ByteString framed(HistoryEntryProto.Builder entry) {
         ByteString body = entry.build().toByteString();
-        return ByteString.copyFrom(ByteBuffer.allocate(HEADER_BYTES).putInt(body.size()).putInt(checksum(body)).array()).concat(body);
+        return ByteString.copyFrom(ByteBuffer.allocate(HEADER_BYTES)
+                        .putInt(body.size())
+                        .putInt(checksum(body))
+                        .array())
+                .concat(body);
     }
 
     private static int checksum(ByteString body) {
@@ -163,11 +176,14 @@ final class StretchCodec {
             case BATCH -> addBatch(entry.getBatch());
             case CHECKPOINT -> checkpoint = Optional.of(entry.getCheckpoint());
             case DEFLATED -> {
-                try (InflaterInputStream in = new InflaterInputStream(entry.getDeflated().newInput())) {
+                try (InflaterInputStream in =
+                        new InflaterInputStream(entry.getDeflated().newInput())) {
                     ByteString plain = UnsafeByteOperations.unsafeWrap(in.readNBytes(BYTES_MAX - inflatedBytes));
                     checkArgument(!plain.isEmpty() && in.read() < 0, "expected batches within the limit");
                     inflatedBytes += plain.size();
-                    Wire.parse(HistoryBatchesProto.getDefaultInstance(), plain).getBatchesList().forEach(this::addBatch);
+                    Wire.parse(HistoryBatchesProto.getDefaultInstance(), plain)
+                            .getBatchesList()
+                            .forEach(this::addBatch);
                 }
             }
             case START, CONTENT_NOT_SET -> throw new IOException("expected a batch or a checkpoint");
@@ -180,6 +196,10 @@ final class StretchCodec {
         Batch batch = Batch.of(encoded.getEnvelopesList());
         Digest root = new Digest(encoded.getRoot());
         end = end.next(batch, root);
-        steps.add(new Stretch.Step(batch, root, encoded.hasDecision() ? MessageCodec.decodeCertificate(encoded.getDecision()) : Optional.empty(), end));
+        steps.add(new Stretch.Step(
+                batch,
+                root,
+                encoded.hasDecision() ? MessageCodec.decodeCertificate(encoded.getDecision()) : Optional.empty(),
+                end));
     }
 }

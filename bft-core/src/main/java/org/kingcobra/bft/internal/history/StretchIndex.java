@@ -1,14 +1,14 @@
 package org.kingcobra.bft.internal.history;
 
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.List;
 import java.util.ArrayDeque;
-import java.util.TreeMap;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Finds the files that lead to a trusted chain head, by following the chain backwards. So a damaged, forged or diverged file is
@@ -24,7 +24,9 @@ final class StretchIndex<F> {
     record Hole(long after, ChainPoint end) {
         @Override
         public String toString() {
-            return after + 1 >= end.sequence() ? "batch " + end.sequence() : "batches " + (after + 1) + " to " + end.sequence();
+            return after + 1 >= end.sequence()
+                    ? "batch " + end.sequence()
+                    : "batches " + (after + 1) + " to " + end.sequence();
         }
     }
 
@@ -78,7 +80,9 @@ final class StretchIndex<F> {
             Optional<Piece<F>> piece = endingAt(point);
             if (piece.isEmpty()) {
                 Long below = byLast.lowerKey(point.sequence());
-                return new Route<>(List.copyOf(pieces), Optional.of(new Hole(below == null ? start : Math.max(start, below), point)));
+                return new Route<>(
+                        List.copyOf(pieces),
+                        Optional.of(new Hole(below == null ? start : Math.max(start, below), point)));
             }
             byEnd.put(point, piece.get());
             pieces.addFirst(piece.get());

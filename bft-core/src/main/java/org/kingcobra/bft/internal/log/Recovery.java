@@ -1,8 +1,5 @@
 package org.kingcobra.bft.internal.log;
 
-import java.util.TreeSet;
-import java.util.Set;
-
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -10,7 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.log.Frame.Chain;
 import org.kingcobra.bft.internal.log.Frame.FrameKind;
@@ -39,7 +38,7 @@ final class Recovery {
     private final TreeMap<Long, ReadSegment> readable = new TreeMap<>();
     private final List<LogRecord> records = new ArrayList<>();
     private final Set<Long> decided = new TreeSet<>();
-private final TreeMap<Long, Long> segments = new TreeMap<>();
+    private final TreeMap<Long, Long> segments = new TreeMap<>();
     private final TreeMap<RecordTopic, LogRecord> newest = new TreeMap<>();
     private Optional<String> loss = Optional.empty();
     private final long marked;
@@ -97,8 +96,9 @@ private final TreeMap<Long, Long> segments = new TreeMap<>();
         }
         Optional<Long> begin = latest().map(segment -> segment.header().begin());
         begin.ifPresentOrElse(this::readFrom, () -> lose("the first segment of its log is missing or damaged"));
-        Optional<Recovered.Snapshot> snapshot =
-                snapshots.readBest(last.map(end -> end.header().cut()).orElse(Cut.NONE), sequence -> loss.isPresent() || decided.contains(sequence));
+        Optional<Recovered.Snapshot> snapshot = snapshots.readBest(
+                last.map(end -> end.header().cut()).orElse(Cut.NONE),
+                sequence -> loss.isPresent() || decided.contains(sequence));
         return loss.isPresent() ? nothing(Damage.DAMAGED, loss.get(), snapshot) : intact(begin.orElseThrow(), snapshot);
     }
 
@@ -199,7 +199,9 @@ private final TreeMap<Long, Long> segments = new TreeMap<>();
             return 0;
         }
         records.add(entry.get());
-if (entry.get() instanceof LogRecord.Decided decision) { decided.add(decision.decision().sequence()); }
+        if (entry.get() instanceof LogRecord.Decided decision) {
+            decided.add(decision.decision().sequence());
+        }
         Retention.Need need = Retention.of(entry.get());
         need.topic().ifPresent(topic -> newest.put(topic, entry.get()));
         return need.sequence();

@@ -1,8 +1,5 @@
 package org.kingcobra.bft.internal.log;
 
-import java.util.function.LongPredicate;
-import java.util.stream.LongStream;
-
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -23,6 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.Frame.Chain;
 import org.kingcobra.bft.internal.log.Frame.FrameKind;
@@ -246,19 +245,22 @@ final class SnapshotFiles {
      * The snapshot to start from: the newest intact one that the log continues. Snapshots share most pages of their maps. If
      * none is intact and the log does not reach back to the genesis, it is the one that has lost the fewest of those.
      *
- * @param isDecided whether the log can execute this batch again. It has a gap before a state that was fetched
- */
-Optional<Recovered.Snapshot> readBest(Recovered.Cut cut, LongPredicate isDecided) {
-Optional<Recovered.Snapshot> best = Optional.empty();
-for (long sequence : sequences().descendingSet()) {
-  int lostMax = best.map(known -> known.lostPages().size() - 1).orElse(Integer.MAX_VALUE);
-  if (lostMax >= 0 && (best.isEmpty() || (sequence >= cut.sequence() && leadsTo(best.get(), sequence, isDecided)))) {
-    Optional<Recovered.Snapshot> found = read(sequence).filter(each -> each.lostPages().size() <= lostMax);
-    best = found.isPresent() ? found : best;
-  }
-}
-best = best.filter(chosen -> chosen.lostPages().isEmpty() || !cut.equals(Recovered.Cut.NONE) || !leadsTo(chosen, 0, isDecided));
-best.ifPresent(chosen -> {
+     * @param isDecided whether the log can execute this batch again. It has a gap before a state that was fetched
+     */
+    Optional<Recovered.Snapshot> readBest(Recovered.Cut cut, LongPredicate isDecided) {
+        Optional<Recovered.Snapshot> best = Optional.empty();
+        for (long sequence : sequences().descendingSet()) {
+            int lostMax = best.map(known -> known.lostPages().size() - 1).orElse(Integer.MAX_VALUE);
+            if (lostMax >= 0
+                    && (best.isEmpty() || (sequence >= cut.sequence() && leadsTo(best.get(), sequence, isDecided)))) {
+                Optional<Recovered.Snapshot> found =
+                        read(sequence).filter(each -> each.lostPages().size() <= lostMax);
+                best = found.isPresent() ? found : best;
+            }
+        }
+        best = best.filter(chosen ->
+                chosen.lostPages().isEmpty() || !cut.equals(Recovered.Cut.NONE) || !leadsTo(chosen, 0, isDecided));
+        best.ifPresent(chosen -> {
             newest = chosen.state().pages();
             sequences()
                     .headSet(chosen.sequence(), true)
@@ -268,9 +270,11 @@ best.ifPresent(chosen -> {
         return best;
     }
 
-    private static boolean leadsTo(Recovered.Snapshot later, long from, LongPredicate isDecided) { return LongStream.rangeClosed(from + 1, later.sequence()).allMatch(isDecided); }
+    private static boolean leadsTo(Recovered.Snapshot later, long from, LongPredicate isDecided) {
+        return LongStream.rangeClosed(from + 1, later.sequence()).allMatch(isDecided);
+    }
 
-/** One snapshot, unless it has lost its head or a page that is needed to restore it. Its pages stay on the disk. */
+    /** One snapshot, unless it has lost its head or a page that is needed to restore it. Its pages stay on the disk. */
     Optional<Recovered.Snapshot> read(long sequence) {
         List<Frame> head = frames(name(sequence));
         return ownHeader(head).flatMap(header -> read(sequence, header, head));

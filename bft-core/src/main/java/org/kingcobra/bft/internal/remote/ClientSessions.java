@@ -1,9 +1,5 @@
 package org.kingcobra.bft.internal.remote;
 
-import org.kingcobra.bft.model.Digest;
-
-import org.kingcobra.bft.internal.wire.LinkRelayReply;
-import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
@@ -33,10 +29,13 @@ import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkEvent;
 import org.kingcobra.bft.internal.wire.LinkRead;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 
 /** The clients that are connected to one replica. It runs on the transport's event loop. */

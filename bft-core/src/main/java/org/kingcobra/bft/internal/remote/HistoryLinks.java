@@ -1,16 +1,14 @@
 package org.kingcobra.bft.internal.remote;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.internal.runtime.Inbox;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.history.HistoryKeeper;
-import org.kingcobra.bft.internal.wire.BackupResponse;
-
+import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.wire.BackupRequest;
-import org.kingcobra.bft.membership.ConfigurationChain;
-
+import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
-import java.util.concurrent.Future;
+import org.kingcobra.bft.membership.ConfigurationChain;
 
 /** Joins a {@link HistoryKeeper} to its replica. It fetches batches as a backup does, on links that exist only while there is a hole. */
 final class HistoryLinks implements HistoryKeeper.Host {
@@ -29,18 +27,20 @@ final class HistoryLinks implements HistoryKeeper.Host {
 
     @Override
     public ConfigurationChain configurations() {
- return endpoint.configurations();
-}
+        return endpoint.configurations();
+    }
 
-@Override
+    @Override
     public Future<ByteString> ask(int peer, HistoryRequestProto request) {
         ConfigurationChain chain = endpoint.configurations();
         if (links == null || configuration != chain.newest().number()) {
             hangUp();
             configuration = chain.newest().number();
-            links = ClientEndpoint.monitor(endpoint.config.withChain(chain), endpoint.replica.replies().identity());
+            links = ClientEndpoint.monitor(
+                    endpoint.config.withChain(chain), endpoint.replica.replies().identity());
         }
-        return links.askForBackup(peer, BackupRequest.newBuilder().setBatches(request)).thenApply(BackupResponse::getBatches);
+        return links.askForBackup(peer, BackupRequest.newBuilder().setBatches(request))
+                .thenApply(BackupResponse::getBatches);
     }
 
     @Override
@@ -53,7 +53,8 @@ final class HistoryLinks implements HistoryKeeper.Host {
 
     @Override
     public void suspect(int peer, String reason) {
-        var unused = endpoint.replica.afterInputs(Inbox.OWN, node -> endpoint.replica.peerLog().suspect(peer, reason));
+        var unused = endpoint.replica.afterInputs(
+                Inbox.OWN, node -> endpoint.replica.peerLog().suspect(peer, reason));
     }
 
     @Override

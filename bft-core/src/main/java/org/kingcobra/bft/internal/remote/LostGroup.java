@@ -1,8 +1,5 @@
 package org.kingcobra.bft.internal.remote;
 
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import java.util.stream.Stream;
-
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,11 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Succession;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.backup.Successor;

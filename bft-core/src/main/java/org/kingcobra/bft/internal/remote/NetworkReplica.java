@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.remote;
 
-import org.kingcobra.bft.internal.history.HistoryKeeper;
-
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -32,7 +30,6 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
@@ -44,6 +41,7 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.history.HistoryKeeper;
 import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -305,7 +303,10 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         try {
             replica.keepHistory(new HistoryKeeper(folder, endpoint.config, history, new HistoryLinks(endpoint)));
         } catch (IOException e) {
-            throw new GroupStartException("replica " + id() + " cannot keep its history in " + folder + " (" + e + "): name a writable folder of its own", e);
+            throw new GroupStartException(
+                    "replica " + id() + " cannot keep its history in " + folder + " (" + e
+                            + "): name a writable folder of its own",
+                    e);
         }
     }
 
@@ -586,7 +587,9 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         public void start(Digest history) {
             foreignPeers = startup.foreignPeers();
             replica.replies().enter(history);
-            historyFolder.filter(unused -> replica.historyKeeper().isEmpty()).ifPresent(folder -> keepHistory(folder, history));
+            historyFolder
+                    .filter(unused -> replica.historyKeeper().isEmpty())
+                    .ifPresent(folder -> keepHistory(folder, history));
             clock.beforeStart();
             replica.start();
             replica.awaitReplay();

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.remote;
 
-import org.kingcobra.bft.internal.wire.LinkRelayReply;
-import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
@@ -38,6 +36,8 @@ import org.kingcobra.bft.internal.runtime.Workers;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkEvent;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.Member;

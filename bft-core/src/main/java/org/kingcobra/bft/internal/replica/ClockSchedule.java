@@ -57,7 +57,8 @@ public final class ClockSchedule {
         return hasServedClient
                 || epochMicros >= state.nextDueMicros()
                 || nowMicros - reportedAtMicros >= (isResting ? restPeriods : IDLE_PERIODS) * periodMicros
-                || LongMath.saturatedSubtract(epochMicros, knownMicros) > (isResting ? STEP_IN_PERIODS : IDLE_PERIODS) * periodMicros;
+                || LongMath.saturatedSubtract(epochMicros, knownMicros)
+                        > (isResting ? STEP_IN_PERIODS : IDLE_PERIODS) * periodMicros;
     }
 
     public void reported(long nowMicros, long epochMicros) {

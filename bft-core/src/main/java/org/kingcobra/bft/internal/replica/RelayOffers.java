@@ -1,23 +1,22 @@
 package org.kingcobra.bft.internal.replica;
 
-import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.model.ClientId;
-import java.util.Collection;
-import com.google.protobuf.ByteString;
-import java.util.Set;
-import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.model.Digest;
-import java.util.List;
-import org.kingcobra.bft.model.Limits;
-
-import org.kingcobra.bft.internal.wire.LinkRelayOffer;
-import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
 
 /**
  * The envelopes that clients have offered to relay to one replica. An answer is routed by the envelope's digest, which only a

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.replica;
 
-import org.kingcobra.bft.internal.transfer.Snapshot;
-
 import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -10,6 +8,7 @@ import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.kingcobra.bft.internal.wire.LinkRelayReply;
-import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +8,8 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import static org.kingcobra.bft.internal.runtime.Workers.nowMicros;
 
 import com.google.common.collect.ImmutableList;
@@ -50,6 +49,7 @@ import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.runtime.Completions.Awaited;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;

@@ -1,8 +1,5 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.kingcobra.bft.model.ClientInstance;
-
-import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
@@ -15,7 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 
 /**

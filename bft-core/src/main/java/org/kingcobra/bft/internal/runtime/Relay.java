@@ -1,33 +1,33 @@
 package org.kingcobra.bft.internal.runtime;
 
-import java.util.concurrent.ConcurrentHashMap;
-import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.internal.client.RelayedEnvelope;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.internal.message.Routing;
-import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.bft.model.ClientId;
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.internal.execution.Envelope;
-import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.internal.client.ClientCore;
-import java.util.Map;
-import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.model.Digest;
-import java.util.Optional;
-import java.util.List;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.internal.client.ClientCore;
+import org.kingcobra.bft.internal.client.RelayedEnvelope;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
-import com.google.common.collect.ConcurrentHashMultiset;
-import java.util.concurrent.Semaphore;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.verify.ProofFile;
 
 /**
  * Carries envelopes of other keys over a client's links, and returns their receipts. It gives {@link RelayedEnvelope} the

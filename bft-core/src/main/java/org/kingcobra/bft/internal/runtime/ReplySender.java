@@ -1,13 +1,8 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.kingcobra.bft.internal.replica.RelayOffers;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
-import java.util.List;
-
-import org.kingcobra.bft.internal.wire.LinkRelayReply;
-import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,15 +11,19 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.replica.RelayOffers;
 import org.kingcobra.bft.internal.replica.ReplyRouter;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -110,7 +109,8 @@ public final class ReplySender implements ReplyRouter.Out {
     public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
         answer.client().map(clients::get).ifPresent(sink -> send(sink, reply.get()));
         // The router repeats kept answers of envelopes that went to the leader alone. No relay may get an old answer.
-        for (ClientInstance relay : putOff.map(pending -> offers.take(answer, pending)).orElse(List.of())) {
+        for (ClientInstance relay :
+                putOff.map(pending -> offers.take(answer, pending)).orElse(List.of())) {
             LinkRelayReply.Builder relayed = LinkRelayReply.newBuilder().setDigest(answer.request());
             links.answer(replica, reply.get(), received -> toRelay(relay, relayed.setAnswer(received)));
         }

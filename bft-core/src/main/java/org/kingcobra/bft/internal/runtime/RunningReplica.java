@@ -1,9 +1,5 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.kingcobra.bft.internal.transfer.Snapshot;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.history.HistoryKeeper;
-
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.Comparators;
@@ -47,6 +43,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.history.HistoryKeeper;
 import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -67,6 +64,7 @@ import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
+import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
@@ -76,6 +74,7 @@ import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
@@ -329,7 +328,10 @@ public final class RunningReplica implements ReplicaHandle {
         if (request.hasBatches()) {
             return keeper.map(kept -> kept.answer(requester, request.getBatches()))
                     .orElseGet(() -> CompletableFuture.completedFuture(ByteString.EMPTY))
-                    .thenApply(batches -> BackupResponse.newBuilder().setNumber(request.getNumber()).setBatches(batches).build());
+                    .thenApply(batches -> BackupResponse.newBuilder()
+                            .setNumber(request.getNumber())
+                            .setBatches(batches)
+                            .build());
         }
         CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
         boolean isAsked = afterInputs(node -> {

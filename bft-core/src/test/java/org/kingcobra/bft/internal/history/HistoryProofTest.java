@@ -1,23 +1,23 @@
 package org.kingcobra.bft.internal.history;
 
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import org.kingcobra.bft.internal.message.Batch;
-import java.nio.file.Path;
-import java.util.List;
-import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
-import java.io.IOException;
-import java.util.Optional;
-import org.kingcobra.bft.GroupConfig;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import static org.kingcobra.bft.internal.history.MadeHistory.withCheckpoint;
 import static org.kingcobra.bft.internal.history.MadeHistory.withDecisions;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
 
 class HistoryProofTest {
     private static final Stretch TRUE = MadeHistory.batches("bank C");
@@ -47,7 +47,8 @@ class HistoryProofTest {
     }
 
     private void assertRefused(String beginning, ByteString... files) {
-        String message = String.valueOf(assertThrows(HistoryException.class, () -> proven(files)).getMessage());
+        String message = String.valueOf(
+                assertThrows(HistoryException.class, () -> proven(files)).getMessage());
         assertTrue(message.startsWith(beginning), message);
     }
 
@@ -57,23 +58,38 @@ class HistoryProofTest {
 
     /** As a forger would do it, who also renews the checksums. */
     private static Stretch edited(Stretch stretch, String from, String to) {
-        return new Stretch(stretch.start(), stretch.steps().stream()
-                .map(step -> new Stretch.Step(Batch.of(List.of(replaced(step.batch().envelopes().get(0), from, to))), step.root(), step.decision(), step.after()))
-                .toList(), Optional.empty(), false);
+        return new Stretch(
+                stretch.start(),
+                stretch.steps().stream()
+                        .map(step -> new Stretch.Step(
+                                Batch.of(List.of(
+                                        replaced(step.batch().envelopes().get(0), from, to))),
+                                step.root(),
+                                step.decision(),
+                                step.after()))
+                        .toList(),
+                Optional.empty(),
+                false);
     }
 
     @Test
     void aCheckpointOfCurrentKeysProvesAllBeforeItAndDecisionsProveTheRest() throws IOException {
         assertEquals(TRUE.end(), proven(FIRST, SECOND, OPEN));
-        assertEquals(TRUE.end(), read(MadeHistory.FOUNDED, FIRST, SECOND, OPEN).upTo(30).end());
-        assertEquals(20, proven(FIRST, SECOND, StretchCodec.compact(TRUE.between(20, 30))).sequence());
+        assertEquals(
+                TRUE.end(),
+                read(MadeHistory.FOUNDED, FIRST, SECOND, OPEN).upTo(30).end());
+        assertEquals(
+                20,
+                proven(FIRST, SECOND, StretchCodec.compact(TRUE.between(20, 30)))
+                        .sequence());
     }
 
     @Test
     void retiredKeysProveNothingEvenIfTrueDecisionsOfCurrentKeysFollow() throws IOException {
         ByteString[] forgery = {withCheckpoint(FORGED.between(0, 10)), withDecisions(FORGED)};
         assertEquals(0, proven(forgery).sequence());
-        assertEquals(FORGED.end(), read(MadeHistory.FOUNDED, forgery).upTo(30).end(), "an old group.yaml still trusts them");
+        assertEquals(
+                FORGED.end(), read(MadeHistory.FOUNDED, forgery).upTo(30).end(), "an old group.yaml still trusts them");
     }
 
     @Test
@@ -85,15 +101,28 @@ class HistoryProofTest {
 
     @Test
     void aTrueCertificateDoesNotCoverAnotherManifest() throws IOException {
-        HistoryCheckpointProto swapped = MadeHistory.checkpoint(FORGED.end()).toBuilder().setCertificate(MadeHistory.checkpoint(TRUE.end()).getCertificate()).build();
-        assertEquals(0, proven(StretchCodec.compact(FORGED).concat(StretchCodec.entry(swapped))).sequence());
+        HistoryCheckpointProto swapped = MadeHistory.checkpoint(FORGED.end()).toBuilder()
+                .setCertificate(MadeHistory.checkpoint(TRUE.end()).getCertificate())
+                .build();
+        assertEquals(
+                0,
+                proven(StretchCodec.compact(FORGED).concat(StretchCodec.entry(swapped)))
+                        .sequence());
     }
 
     @Test
     void anAlteredBatchIsNamed() {
         assertRefused("batch 5 is altered", replaced(FIRST, "bank C", "bank D"), SECOND, OPEN);
-        assertRefused("batch 5 was altered", StretchCodec.compact(edited(TRUE.between(0, 10), "bank C", "bank D")), SECOND, OPEN);
-        assertRefused("batch 25 was altered", FIRST, SECOND, withDecisions(edited(TRUE.between(20, 30), "command 25", "command 52")));
+        assertRefused(
+                "batch 5 was altered",
+                StretchCodec.compact(edited(TRUE.between(0, 10), "bank C", "bank D")),
+                SECOND,
+                OPEN);
+        assertRefused(
+                "batch 25 was altered",
+                FIRST,
+                SECOND,
+                withDecisions(edited(TRUE.between(20, 30), "command 25", "command 52")));
     }
 
     @Test
@@ -106,7 +135,13 @@ class HistoryProofTest {
 
     @Test
     void overlappingAndTornFilesCompleteEachOther() throws IOException {
-        assertEquals(TRUE.end(), proven(withDecisions(TRUE.between(0, 13)), SECOND, OPEN.substring(0, OPEN.size() / 2), withDecisions(TRUE.between(22, 30))));
+        assertEquals(
+                TRUE.end(),
+                proven(
+                        withDecisions(TRUE.between(0, 13)),
+                        SECOND,
+                        OPEN.substring(0, OPEN.size() / 2),
+                        withDecisions(TRUE.between(22, 30))));
     }
 
     @Test

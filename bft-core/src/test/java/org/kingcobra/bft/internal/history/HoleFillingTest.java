@@ -1,34 +1,43 @@
 package org.kingcobra.bft.internal.history;
 
-import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.crypto.Ed25519;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.Test;
+import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.List;
-import com.google.protobuf.ByteString;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.model.Digest;
 
 class HoleFillingTest {
     private static final Stretch TRUE = MadeHistory.batches("bank C");
-    private static final StretchIndex.Hole HOLE = new StretchIndex.Hole(2, TRUE.between(0, 10).end());
+    private static final StretchIndex.Hole HOLE =
+            new StretchIndex.Hole(2, TRUE.between(0, 10).end());
     private static final List<Integer> PEERS = List.of(1, 2, 3);
 
-    private final HoleFilling filling = new HoleFilling(() -> Membership.first(MadeHistory.TODAY.chain(), Ed25519.fastest()));
+    private final HoleFilling filling =
+            new HoleFilling(() -> Membership.first(MadeHistory.TODAY.chain(), Ed25519.fastest()));
 
     @Test
     void onlyBatchesThatLeadToTheOwnChainHeadCount() {
-        for (Stretch wrong : List.of(MadeHistory.batches("bank D").between(2, 10), TRUE.between(2, 9), TRUE.between(10, 10))) {
+        for (Stretch wrong :
+                List.of(MadeHistory.batches("bank D").between(2, 10), TRUE.between(2, 9), TRUE.between(10, 10))) {
             assertEquals(Optional.empty(), filling.onResponse(1, HOLE, MadeHistory.withDecisions(wrong), 0));
         }
-        assertEquals(Optional.of(TRUE.between(2, 10)), filling.onResponse(2, HOLE, MadeHistory.withDecisions(TRUE.between(0, 10)), 0));
+        assertEquals(
+                Optional.of(TRUE.between(2, 10)),
+                filling.onResponse(2, HOLE, MadeHistory.withDecisions(TRUE.between(0, 10)), 0));
     }
 
     @Test
     void peersTakeTurnsAndAFaultyOneWaitsLongerThanAnEmptyOne() {
-        assertEquals(List.of(1, 2, 3, 1), Stream.generate(() -> filling.nextPeer(PEERS, 0).orElseThrow()).limit(4).toList());
+        assertEquals(
+                List.of(1, 2, 3, 1),
+                Stream.generate(() -> filling.nextPeer(PEERS, 0).orElseThrow())
+                        .limit(4)
+                        .toList());
         assertEquals(Optional.empty(), filling.onResponse(1, HOLE, ByteString.EMPTY, 0));
         assertEquals(Optional.empty(), filling.onResponse(2, HOLE, ByteString.copyFromUtf8("nonsense"), 0));
         filling.onSilence(3, 0);
@@ -54,7 +63,8 @@ class HoleFillingTest {
 
     @Test
     void trueBatchesWithDecisionsOfAnotherHistoryAreRefused() {
-        HoleFilling other = new HoleFilling(() -> Membership.first(MadeHistory.TODAY.chain(), Ed25519.fastest()).inHistory(Digest.ZERO));
+        HoleFilling other = new HoleFilling(() ->
+                Membership.first(MadeHistory.TODAY.chain(), Ed25519.fastest()).inHistory(Digest.ZERO));
         assertEquals(Optional.empty(), other.onResponse(1, HOLE, MadeHistory.withDecisions(TRUE.between(2, 10)), 0));
     }
 }

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.log;
 
-import java.util.stream.LongStream;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +8,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.state.ArchiveException;
@@ -80,19 +79,24 @@ class PageFilesTest extends LogScene {
     @Test
     void anOlderSnapshotIsBetterThanOneThatNeedsPeers() {
         live();
-        checkpoint(10, stored("a", 100)); LongStream.rangeClosed(11, 20).forEach(sequence -> append(Entries.decided(sequence))); checkpoint(20, stored("b", 100));
+        checkpoint(10, stored("a", 100));
+        LongStream.rangeClosed(11, 20).forEach(sequence -> append(Entries.decided(sequence)));
+        checkpoint(20, stored("b", 100));
         storage.flipBit(last(LogFiles.PAGES), 50);
         assertEquals(10, recover().snapshot().orElseThrow().sequence());
     }
 
     @Test
-void aFetchedSnapshotStaysBecauseTheLogDoesNotLeadToIt() {
-live(); checkpoint(10, stored("a", 100)); checkpoint(20, stored("b", 100));
-storage.flipBit(last(LogFiles.PAGES), 50);
-assertEquals(20, recover().snapshot().orElseThrow().sequence());
-}
+    void aFetchedSnapshotStaysBecauseTheLogDoesNotLeadToIt() {
+        live();
+        checkpoint(10, stored("a", 100));
+        checkpoint(20, stored("b", 100));
+        storage.flipBit(last(LogFiles.PAGES), 50);
+        assertEquals(20, recover().snapshot().orElseThrow().sequence());
+    }
 
-@Test void pagesWithoutSpaceStayReadableAndStopTheVotes() {
+    @Test
+    void pagesWithoutSpaceStayReadableAndStopTheVotes() {
         live();
         storage.setFreeBytes(5_000);
         List<Page> pages =

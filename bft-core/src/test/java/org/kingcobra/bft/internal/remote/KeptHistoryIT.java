@@ -1,32 +1,33 @@
 package org.kingcobra.bft.internal.remote;
 
-import org.kingcobra.bft.Client;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Iterables;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.bft.ReplicaMetrics;
-import java.nio.file.Path;
-import com.google.common.collect.Iterables;
-import org.kingcobra.bft.Identities;
-import java.nio.file.StandardOpenOption;
-import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
-import java.nio.channels.FileChannel;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.internal.wire.HistoryRequestProto;
-import java.io.IOException;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.HeadProto;
-import java.util.ArrayList;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Replicas keep their history folders whole through crashes, lost files and failed writes. */
 class KeptHistoryIT {
@@ -61,7 +62,9 @@ class KeptHistoryIT {
 
     private List<Path> files(int id) throws IOException {
         try (Stream<Path> all = Files.walk(history(id))) {
-            return all.filter(file -> file.toString().endsWith(".batches")).sorted().toList();
+            return all.filter(file -> file.toString().endsWith(".batches"))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -72,12 +75,16 @@ class KeptHistoryIT {
     private void awaitWhole(int id) {
         assertEquals(lines.size(), group.lines(id, lines.size()).size());
         var status = group.server(id).status();
-        Awaitility.await().atMost(LoopbackGroup.WAIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
-            ServiceHarness replayed = assertDoesNotThrow(() -> ServiceHarness.replay(history(id), group.config, status.sequence(), Chronicle.MOUNT));
-            assertEquals(status.chainHead(), replayed.chainHead());
-            assertEquals(status.stateRoots(), replayed.stateRoots());
-            assertEquals(0, missing(id));
-        });
+        Awaitility.await()
+                .atMost(LoopbackGroup.WAIT)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> {
+                    ServiceHarness replayed = assertDoesNotThrow(
+                            () -> ServiceHarness.replay(history(id), group.config, status.sequence(), Chronicle.MOUNT));
+                    assertEquals(status.chainHead(), replayed.chainHead());
+                    assertEquals(status.stateRoots(), replayed.stateRoots());
+                    assertEquals(0, missing(id));
+                });
     }
 
     @Test
@@ -88,7 +95,13 @@ class KeptHistoryIT {
         Client client = group.client(Identities.wellKnown("alice"));
         for (int i = 0; i < 50; i++) { // Replica 0 must not fall behind, because no peer could fill its hole.
             append(client, 1, 50_000);
-            Awaitility.await().atMost(LoopbackGroup.WAIT).pollInterval(Duration.ofMillis(2)).until(() -> group.server(0).inspect(Chronicle.class, Chronicle::lines).size() == lines.size());
+            Awaitility.await()
+                    .atMost(LoopbackGroup.WAIT)
+                    .pollInterval(Duration.ofMillis(2))
+                    .until(() -> group.server(0)
+                                    .inspect(Chronicle.class, Chronicle::lines)
+                                    .size()
+                            == lines.size());
         }
         group.crash(0);
         Files.write(Iterables.getLast(files(0)), new byte[] {0, 0, 1}, StandardOpenOption.APPEND);
@@ -101,12 +114,17 @@ class KeptHistoryIT {
         awaitWhole(3);
 
         var status = group.server(0).status();
-        BackupRequest.Builder request = BackupRequest.newBuilder().setBatches(HistoryRequestProto.newBuilder()
-                .setEnd(HeadProto.newBuilder().setSequence(status.sequence()).setChainHead(status.chainHead().bytes())));
+        BackupRequest.Builder request = BackupRequest.newBuilder()
+                .setBatches(HistoryRequestProto.newBuilder()
+                        .setEnd(HeadProto.newBuilder()
+                                .setSequence(status.sequence())
+                                .setChainHead(status.chainHead().bytes())));
         try (ClientEndpoint stranger = ClientEndpoint.monitor(group.config, Identities.wellKnown("alice"));
                 ClientEndpoint authority = ClientEndpoint.monitor(group.config, LoopbackGroup.AUTHORITY)) {
-            LoopbackGroup.await(() -> !authority.askForBackup(0, request).get().getBatches().isEmpty());
-            LoopbackGroup.await(() -> stranger.askForBackup(0, request).get().getRefusal().contains("neither"));
+            LoopbackGroup.await(
+                    () -> !authority.askForBackup(0, request).get().getBatches().isEmpty());
+            LoopbackGroup.await(
+                    () -> stranger.askForBackup(0, request).get().getRefusal().contains("neither"));
         }
     }
 
@@ -127,7 +145,9 @@ class KeptHistoryIT {
         try (FileChannel oldest = FileChannel.open(files(2).get(0), StandardOpenOption.WRITE)) {
             oldest.truncate(oldest.size() / 2);
         }
-        assertThrows(IOException.class, () -> ServiceHarness.replay(history(2), group.config, Long.MAX_VALUE, Chronicle.MOUNT));
+        assertThrows(
+                IOException.class,
+                () -> ServiceHarness.replay(history(2), group.config, Long.MAX_VALUE, Chronicle.MOUNT));
         append(client, 20, 1);
         join(2);
         append(client, 5, 1);

@@ -1,52 +1,50 @@
 package org.kingcobra.bft.internal.remote;
 
-import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Set;
-import org.kingcobra.bft.events.EventFollower;
-import org.kingcobra.bft.internal.net.FreeAddresses;
-import java.util.stream.IntStream;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.Optional;
-import java.util.List;
-import org.kingcobra.bft.Client;
-import java.nio.file.Files;
-import org.kingcobra.bft.ReplicaOptions;
-import java.nio.file.Path;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.events.EventPage;
-import org.kingcobra.bft.PartyCard;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.model.Identity;
-import java.time.Instant;
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.idempotency.RequestIds;
-import java.io.IOException;
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Consortium;
-import org.kingcobra.bft.Consent;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.model.ClientId;
-import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Backups;
-import org.junit.jupiter.api.AfterEach;
-import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.membership.Authority;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.kingcobra.bft.internal.remote.Registry.Note;
-import org.kingcobra.bft.internal.remote.Registry.Show;
-import org.kingcobra.bft.internal.remote.Registry.Share;
-import org.kingcobra.bft.internal.remote.Registry.Erase;
-import org.kingcobra.bft.internal.remote.Registry.EraseQuietly;
-import org.kingcobra.bft.internal.remote.Registry.Noted;
-import org.kingcobra.bft.internal.remote.Registry.Denial;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Consent;
+import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.net.FreeAddresses;
+import org.kingcobra.bft.internal.remote.Registry.Denial;
+import org.kingcobra.bft.internal.remote.Registry.Note;
+import org.kingcobra.bft.internal.remote.Registry.Noted;
+import org.kingcobra.bft.internal.remote.Registry.Share;
+import org.kingcobra.bft.internal.remote.Registry.Show;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 
 /** Four parties over TLS. Two of them cheat, and one of those with its replica too. */
 class PartiesIT {
@@ -58,10 +56,17 @@ class PartiesIT {
     private Consortium founders;
     private LoopbackGroup group;
 
-    private static Identity key(String name) { return Identities.wellKnown(name); }
+    private static Identity key(String name) {
+        return Identities.wellKnown(name);
+    }
 
     private static Consortium cards(String generation) {
-        return new Consortium(NAMES.stream().map(name -> PartyCard.sign(name, key(name), key(generation + name), FreeAddresses.next(), Instant.now())).toList(), 3);
+        return new Consortium(
+                NAMES.stream()
+                        .map(name -> PartyCard.sign(
+                                name, key(name), key(generation + name), FreeAddresses.next(), Instant.now()))
+                        .toList(),
+                3);
     }
 
     private static LoopbackGroup start(GroupConfig config, String generation) throws InterruptedException {
@@ -69,10 +74,17 @@ class PartiesIT {
         started.mounts.clear();
         started.mounts.addAll(List.of(Registry.HONEST, IDS));
         for (int id = 0; id < NAMES.size(); id++) {
-            started.join(id, ReplicaOptions.DEFAULT.withIdentity(key(generation + NAMES.get(id)))
-                .withData(config.keyFolder().resolve(generation + NAMES.get(id)).resolve("replica-" + id)));
+            started.join(
+                    id,
+                    ReplicaOptions.DEFAULT
+                            .withIdentity(key(generation + NAMES.get(id)))
+                            .withData(config.keyFolder()
+                                    .resolve(generation + NAMES.get(id))
+                                    .resolve("replica-" + id)));
         }
-        for (int id = 0; id < NAMES.size(); id++) { assertTrue(started.server(id).awaitReady(LoopbackGroup.WAIT)); }
+        for (int id = 0; id < NAMES.size(); id++) {
+            assertTrue(started.server(id).awaitReady(LoopbackGroup.WAIT));
+        }
         return started;
     }
 
@@ -84,9 +96,13 @@ class PartiesIT {
     }
 
     @AfterEach
-    void stop() { group.close(); }
+    void stop() {
+        group.close();
+    }
 
-    private GroupAuthority party(String name) { return new GroupAuthority(group.client(key(name))); }
+    private GroupAuthority party(String name) {
+        return new GroupAuthority(group.client(key(name)));
+    }
 
     private Client clerkOf(String name) {
         party(name).permit(key("clerk of " + name).id());
@@ -118,7 +134,10 @@ class PartiesIT {
         // A subscription goes on after the events that the guard has withheld.
         for (String text : List.of("shared", "shared again")) {
             own.call(new Share("b"));
-            LoopbackGroup.await(() -> { own.call(new Note(text)); return heard.contains(text); });
+            LoopbackGroup.await(() -> {
+                own.call(new Note(text));
+                return heard.contains(text);
+            });
             own.call(new Share("c"));
             own.call(new Note("secret"));
         }
@@ -137,25 +156,48 @@ class PartiesIT {
         clerkOf("b").close();
         Path early = folder.resolve("early");
         Backups.take(group.config, key("a"), early);
-        Authority renewed = Authority.ofParties(Map.of("a", key("a").id(), "e", key("e").id(), "c", key("c2").id(), "d", key("d2").id()), 3);
-        List.of("c", "d").forEach(name -> assertRefused("proposal 1 has", () -> party(name).transferTo(renewed)));
+        Authority renewed = Authority.ofParties(
+                Map.of(
+                        "a",
+                        key("a").id(),
+                        "e",
+                        key("e").id(),
+                        "c",
+                        key("c2").id(),
+                        "d",
+                        key("d2").id()),
+                3);
+        List.of("c", "d")
+                .forEach(name ->
+                        assertRefused("proposal 1 has", () -> party(name).transferTo(renewed)));
         GroupAuthority honest = party("a");
         honest.approve(honest.proposals().get(0));
-        
-        LoopbackGroup.await(() -> IntStream.range(0, 4).allMatch(id -> group.server(id).endpoint.replica.inspect(state -> !state.permits(key("b").id()))));
+
+        LoopbackGroup.await(() -> IntStream.range(0, 4)
+                .allMatch(id -> group.server(id).endpoint.replica.inspect(state -> !state.permits(key("b").id()))));
 
         ClientId puppet = key("puppet").id();
-        List.of("c2", "d2", "d2").forEach(name -> assertRefused("proposal 2 has", () -> party(name).replace(0, puppet, "")));
-        List.of("b", "c", "d", "clerk of b").forEach(name -> assertRefused("CLIENT_NOT_PERMITTED", () -> party(name).replace(0, puppet, "")));
+        List.of("c2", "d2", "d2")
+                .forEach(name ->
+                        assertRefused("proposal 2 has", () -> party(name).replace(0, puppet, "")));
+        List.of("b", "c", "d", "clerk of b")
+                .forEach(name ->
+                        assertRefused("CLIENT_NOT_PERMITTED", () -> party(name).replace(0, puppet, "")));
         assertEquals(-1, honest.configuration().replicaIdOf(puppet));
 
         Backups.Rebuilt stale = Backups.rebuild(early, group.config, cards("new-"), RULES, Registry.HONEST, IDS);
         GroupConfig forged = complete(stale, "d", consent(stale, "b"), consent(stale, "c"), consent(stale, "d"));
         GroupConfig trusted = group.config.withChain(honest.chain(group.config.chain()));
-        assertTrue(forged.succession().orElseThrow().reasonAgainst(trusted).orElseThrow().contains("retired keys"));
+        assertTrue(forged.succession()
+                .orElseThrow()
+                .reasonAgainst(trusted)
+                .orElseThrow()
+                .contains("retired keys"));
     }
 
-    private static Consent consent(Backups.Rebuilt rebuilt, String name) { return rebuilt.consent(key(name), key("new-" + name)); }
+    private static Consent consent(Backups.Rebuilt rebuilt, String name) {
+        return rebuilt.consent(key(name), key("new-" + name));
+    }
 
     private GroupConfig complete(Backups.Rebuilt rebuilt, String name, Consent... consents) throws IOException {
         return rebuilt.complete(List.of(consents), key("new-" + name).id(), folder.resolve("new-" + name));
@@ -177,16 +219,34 @@ class PartiesIT {
         Consent c = consent(Backups.rebuild(backup, old, parties, RULES, Registry.HONEST, IDS), "c");
 
         assertRefused("d has consented to another state", () -> complete(honest, "a", a, b, consent(altered, "d")));
-        assertRefused("needs the consents of 3", () -> complete(altered, "a", consent(altered, "c"), consent(altered, "d")));
+        assertRefused(
+                "needs the consents of 3", () -> complete(altered, "a", consent(altered, "c"), consent(altered, "d")));
         assertRefused("another group", () -> complete(honest, "a", a, b, consent(elsewhere, "c")));
         assertRefused("b has two consents", () -> complete(honest, "a", a, b, b));
-        assertRefused("was altered", () -> complete(honest, "a", a, b, new Consent("c", c.successor(), c.sequence(), c.state(), c.key(), c.signature(), b.vote())));
+        assertRefused(
+                "was altered",
+                () -> complete(
+                        honest,
+                        "a",
+                        a,
+                        b,
+                        new Consent("c", c.successor(), c.sequence(), c.state(), c.key(), c.signature(), b.vote())));
         assertRefused("not signed by that party", () -> honest.consent(key("d"), key("new-c")));
-        assertRefused("key of an old replica", () -> Backups.rebuild(backup, old, founders, RULES, Registry.HONEST, IDS));
-        assertRefused("belongs to parties", () -> Backups.recover(backup, Backups.OldGroup.of(old, key("a"), key("b"), key("c")), new Backups.NewGroup(folder.resolve("new-a"), List.of()), Registry.HONEST, IDS));
+        assertRefused(
+                "key of an old replica", () -> Backups.rebuild(backup, old, founders, RULES, Registry.HONEST, IDS));
+        assertRefused(
+                "belongs to parties",
+                () -> Backups.recover(
+                        backup,
+                        Backups.OldGroup.of(old, key("a"), key("b"), key("c")),
+                        new Backups.NewGroup(folder.resolve("new-a"), List.of()),
+                        Registry.HONEST,
+                        IDS));
         assertFalse(Files.exists(folder.resolve("new-a")));
 
-        for (String name : NAMES) { var unused = complete(honest, name, a, b, c); }
+        for (String name : NAMES) {
+            var unused = complete(honest, name, a, b, c);
+        }
         Path file = folder.resolve("new-d").resolve(GroupConfig.FILE_NAME);
         GroupConfig next = GroupConfig.load(file);
         assertEquals(Optional.empty(), next.succession().orElseThrow().reasonAgainst(old));

@@ -1,43 +1,47 @@
 package org.kingcobra.bft.internal.remote;
 
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import java.util.stream.IntStream;
-import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.testing.ServiceHarness;
-import java.util.List;
-import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.Client;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.ClientId;
-import com.google.common.collect.Iterables;
-import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.Proposal;
-import org.kingcobra.bft.NamedRequest;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.kingcobra.bft.internal.remote.Registry.Note;
-import org.kingcobra.bft.internal.remote.Registry.Show;
-import org.kingcobra.bft.internal.remote.Registry.Share;
+import com.google.common.collect.Iterables;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.remote.Registry.Denial;
 import org.kingcobra.bft.internal.remote.Registry.Erase;
 import org.kingcobra.bft.internal.remote.Registry.EraseQuietly;
-import org.kingcobra.bft.internal.remote.Registry.Noted;
-import org.kingcobra.bft.internal.remote.Registry.Denial;
-import org.junit.jupiter.api.function.Executable;
+import org.kingcobra.bft.internal.remote.Registry.Note;
+import org.kingcobra.bft.internal.remote.Registry.Show;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class PartyRulesTest {
-    private final ServiceHarness group = ServiceHarness.ofParties(List.of("a", "b", "c", "d"), 3, Registry.HONEST, IdempotencyService.mount());
+    private final ServiceHarness group =
+            ServiceHarness.ofParties(List.of("a", "b", "c", "d"), 3, Registry.HONEST, IdempotencyService.mount());
     private final Client clerk = group.client("clerk");
 
-    private GroupAuthority party(String name) { return new GroupAuthority(group.client(name)); }
+    private GroupAuthority party(String name) {
+        return new GroupAuthority(group.client(name));
+    }
 
     private static void assertEnds(Enum<?> status, Executable call) {
-        String message = String.valueOf(assertThrows(RuntimeException.class, call).getMessage());
+        String message =
+                String.valueOf(assertThrows(RuntimeException.class, call).getMessage());
         assertTrue(message.startsWith(status.name()), message);
     }
 
-    private static void assertWaits(Executable call) { assertThrows(GroupAuthority.MoreApprovalsNeededException.class, call); }
+    private static void assertWaits(Executable call) {
+        assertThrows(GroupAuthority.MoreApprovalsNeededException.class, call);
+    }
 
     private Proposal proposeErasure() {
         assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("b").call(new Erase("a")));
@@ -49,7 +53,9 @@ class PartyRulesTest {
         assertEnds(CoreStatus.CLIENT_NOT_PERMITTED, () -> clerk.call(new Note("17")));
         party("a").permit(clerk.id());
         assertWaits(() -> party("b").revoke(clerk.id()));
-        assertEnds(CoreStatus.NOT_THE_AUTHORITY, () -> party("clerk").permit(group.client("friend").id()));
+        assertEnds(
+                CoreStatus.NOT_THE_AUTHORITY,
+                () -> party("clerk").permit(group.client("friend").id()));
         clerk.call(new Note("17"));
         assertEquals("17", group.restoredCopy().client("clerk").call(new Show("a")));
 
@@ -65,13 +71,16 @@ class PartyRulesTest {
         group.client("a").call(new Note("17"));
         Proposal proposal = proposeErasure();
         assertEquals(proposal, proposeErasure());
-assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("c").call(new Erase("a")));
-assertEquals(2, party("c").proposals().size(), "an equal request neither approves nor blocks");
-party("c").retract();
+        assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("c").call(new Erase("a")));
+        assertEquals(2, party("c").proposals().size(), "an equal request neither approves nor blocks");
+        party("c").retract();
         List.of("b", "c", "c").forEach(name -> assertWaits(() -> party(name).approve(proposal)));
         assertEquals("17", group.client("a").call(new Show("a")));
 
-        assertEquals(ClientId.AUTHORITY, NamedRequest.answer(new Erase("a"), party("d").approve(proposal)).orThrow());
+        assertEquals(
+                ClientId.AUTHORITY,
+                NamedRequest.answer(new Erase("a"), party("d").approve(proposal))
+                        .orThrow());
         assertEquals(2, group.events().size());
         assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> party("a").approve(proposal));
         assertEquals(List.of(), party("a").proposals());
@@ -84,7 +93,8 @@ party("c").retract();
         assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("b").call(new Erase("c")));
         var unused = proposeErasure();
         assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> party("c").approve(first));
-        assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> party("c").approve(new Proposal(2, 0, first.encoded(), List.of())));
+        assertEnds(
+                CoreStatus.PROPOSAL_REFUSED, () -> party("c").approve(new Proposal(2, 0, first.encoded(), List.of())));
     }
 
     @Test
@@ -109,16 +119,20 @@ party("c").retract();
 
     @Test
     void allProposalsAreListedAndNoneIsTooLarge() {
-        IntStream.range(0, 40).forEach(i -> assertWaits(() -> party("a").proposeRequest(NamedRequest.payloadOf(new Erase("p" + i)))));
+        IntStream.range(0, 40)
+                .forEach(i -> assertWaits(() -> party("a").proposeRequest(NamedRequest.payloadOf(new Erase("p" + i)))));
         assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> group.client("a").call(new Erase("x".repeat(9_000))));
         assertEquals(40, party("b").proposals().size());
     }
 
-@Test
-void aPartyNeitherDodgesNorUndoesARevocationByTheOthers() {
-party("a").permit(clerk.id()); party("a").revoke(clerk.id());
-List.of("b", "c").forEach(name -> assertWaits(() -> party(name).revoke(clerk.id())));
-party("d").revoke(clerk.id());
-List.of("a", "b").forEach(name -> assertEnds(CoreStatus.RECONFIGURATION_REFUSED, () -> party(name).permit(clerk.id())));
-}
+    @Test
+    void aPartyNeitherDodgesNorUndoesARevocationByTheOthers() {
+        party("a").permit(clerk.id());
+        party("a").revoke(clerk.id());
+        List.of("b", "c").forEach(name -> assertWaits(() -> party(name).revoke(clerk.id())));
+        party("d").revoke(clerk.id());
+        List.of("a", "b")
+                .forEach(name -> assertEnds(
+                        CoreStatus.RECONFIGURATION_REFUSED, () -> party(name).permit(clerk.id())));
+    }
 }

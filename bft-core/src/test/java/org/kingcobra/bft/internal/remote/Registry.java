@@ -1,15 +1,14 @@
 package org.kingcobra.bft.internal.remote;
 
-import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.Mount;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.RefusedException;
-
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
 
 /** Invoices that only their own party may read. */
 final class Registry {
@@ -25,7 +24,10 @@ final class Registry {
 
     record Noted(String text) {}
 
-    enum Denial { NOT_YOURS, NOTHING_THERE }
+    enum Denial {
+        NOT_YOURS,
+        NOTHING_THERE
+    }
 
     static final Mount HONEST = storing(text -> text);
 
@@ -52,7 +54,10 @@ final class Registry {
                 return call.client();
             });
             service.command(EraseQuietly.class, (erase, call) -> call.call(new Erase(erase.party())));
-            service.event(Noted.class, (party, reader) -> reader.isOf(party) || guests.get(party).filter(reader::isOf).isPresent());
+            service.event(
+                    Noted.class,
+                    (party, reader) -> reader.isOf(party)
+                            || guests.get(party).filter(reader::isOf).isPresent());
             service.retainEvents(100, 1 << 20);
             return notes;
         });

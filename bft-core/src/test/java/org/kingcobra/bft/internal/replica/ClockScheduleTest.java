@@ -1,17 +1,16 @@
 package org.kingcobra.bft.internal.replica;
 
-import org.kingcobra.bft.internal.execution.AgreedTime;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
-import java.util.stream.Stream;
-import org.kingcobra.bft.model.GroupSize;
-import org.junit.jupiter.params.ParameterizedTest;
-
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.internal.execution.AgreedTime;
 import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
+import org.kingcobra.bft.model.GroupSize;
 
 class ClockScheduleTest {
     private static final long NOON = 1_000_000;
@@ -44,7 +43,8 @@ class ClockScheduleTest {
     @ParameterizedTest
     @CsvSource({"0, -1", "0, 0", "0, 1", "0, 2", "0, 3", "700, -1", "-700, -1", "3600000, 3", "-3600000, 0"})
     void aRestingGroupKeepsItsTimeFreshWithFewerThan76000ReadingsADay(long offsetMillis, int crashing) {
-        List<ClockSchedule> schedules = Stream.generate(() -> new ClockSchedule(200_000, 0)).limit(4).toList();
+        List<ClockSchedule> schedules =
+                Stream.generate(() -> new ClockSchedule(200_000, 0)).limit(4).toList();
         AgreedTime time = AgreedTime.none(new GroupSize(4));
         long hour = 3_600_000_000L;
         int readings = 0;

@@ -1,39 +1,47 @@
 package org.kingcobra.bft.internal.replica;
 
-import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.RequestedOperation;
-import java.util.Optional;
-import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.Identities;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import java.util.List;
-import com.google.protobuf.ByteString;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 class RelayOffersTest {
     private static final Identity CALLER = Identities.wellKnown("caller");
-    private static final ClientInstance RELAY = new ClientInstance(Identities.wellKnown("relay").id(), 1);
-    private static final ClientInstance OTHER = new ClientInstance(Identities.wellKnown("other").id(), 1);
+    private static final ClientInstance RELAY =
+            new ClientInstance(Identities.wellKnown("relay").id(), 1);
+    private static final ClientInstance OTHER =
+            new ClientInstance(Identities.wellKnown("other").id(), 1);
     private static final ByteString ENVELOPE = new EnvelopeSigner(Digest.of(ByteString.EMPTY), CALLER)
             .sign(1, 1, List.of(new RequestedOperation(1, ByteString.EMPTY)));
 
     private final RelayOffers offers = new RelayOffers();
 
     private void offer(ClientInstance relay, ByteString envelope, ClientId signer) {
-        offers.add(relay, LinkRelayOffer.newBuilder().setDigest(Digest.of(envelope).bytes()).setClient(signer.key()).build());
+        offers.add(
+                relay,
+                LinkRelayOffer.newBuilder()
+                        .setDigest(Digest.of(envelope).bytes())
+                        .setClient(signer.key())
+                        .build());
     }
 
     private List<ClientInstance> answer(ByteString request, Digest... putOff) {
         Optional<ClientInstance> caller = Optional.of(new ClientInstance(CALLER.id(), 0));
-        return offers.take(new Execution.Answer(caller, Optional.empty(), ByteString.EMPTY, request, 1), List.of(putOff));
+        return offers.take(
+                new Execution.Answer(caller, Optional.empty(), ByteString.EMPTY, request, 1), List.of(putOff));
     }
 
     @Test
@@ -68,7 +76,9 @@ class RelayOffersTest {
         }
 
         assertEquals(List.of(RELAY), answer(Digest.of(ENVELOPE).bytes()));
-        assertEquals(List.of(), answer(Digest.of(ByteString.copyFromUtf8("flood 22000")).bytes()));
+        assertEquals(
+                List.of(),
+                answer(Digest.of(ByteString.copyFromUtf8("flood 22000")).bytes()));
     }
 
     @Test

@@ -35,7 +35,8 @@ final class HttpOptions {
 
     @Option(
             names = "--relay",
-            description = "with --http: only relay requests that callers have signed with their own keys; needs no token")
+            description =
+                    "with --http: only relay requests that callers have signed with their own keys; needs no token")
     private boolean isRelay;
 
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "the certificate chain for HTTPS, as PEM")
@@ -71,8 +72,9 @@ final class HttpOptions {
         }
         checkArgument((certificate == null) == (key == null), "expected --tls-cert and --tls-key together");
         Address address = Address.parse(listen);
-        HttpGateway.Builder gateway =
-                HttpGateway.builder(address.host(), address.port()).services(services).relay(isRelay);
+        HttpGateway.Builder gateway = HttpGateway.builder(address.host(), address.port())
+                .services(services)
+                .relay(isRelay);
         if (certificate != null && key != null) {
             gateway.tls(certificate, key);
         }

@@ -1,7 +1,6 @@
 package org.kingcobra.cli.client;
 
 import com.google.common.collect.Maps;
-
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -93,7 +92,8 @@ public final class VerifyCommand implements Callable<Integer> {
             GroupConfig next = GroupConfig.load(file);
             reason = next.succession()
                     .map(proof -> proof.reasonAgainst(trusted))
-                    .orElse(Optional.of("it succeeds no group")).or(() -> foreignNames(next, trusted));
+                    .orElse(Optional.of("it succeeds no group"))
+                    .or(() -> foreignNames(next, trusted));
             if (reason.isEmpty()) {
                 Succession proof = next.succession().orElseThrow();
                 out.print("VALID: group " + next.genesis().groupId().abbreviated() + " succeeds group "
@@ -108,11 +108,18 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     /** No signature covers these names, and payments go to them. */
-private static Optional<String> foreignNames(GroupConfig next, GroupConfig trusted) {
-return Optional.of(Maps.filterEntries(next.clients(), named -> !named.getValue().equals(trusted.clients().get(named.getKey()))).keySet()).filter(names -> !names.isEmpty())
- .map(names -> "your file has other keys or none for the names " + names + ": put your own section 'clients' into it"); }
+    private static Optional<String> foreignNames(GroupConfig next, GroupConfig trusted) {
+        return Optional.of(Maps.filterEntries(
+                                next.clients(),
+                                named -> !named.getValue()
+                                        .equals(trusted.clients().get(named.getKey())))
+                        .keySet())
+                .filter(names -> !names.isEmpty())
+                .map(names -> "your file has other keys or none for the names " + names
+                        + ": put your own section 'clients' into it");
+    }
 
-private GroupConfig config() throws UsageException {
+    private GroupConfig config() throws UsageException {
         try {
             return GroupConfig.load(configFile);
         } catch (GroupStartException e) {

@@ -121,9 +121,17 @@ public final class ReconfigureCommand implements Callable<Integer> {
                     .getOut()
                     .append(describe(proposal, client) + "\n")
                     .flush();
-            checkArgument(proposal.command().request().map(request -> new RequestText(client).request(request).isPresent()).orElse(true), "this request cannot be shown, so it was not approved: ask for a plain command");
-Reply reply = authority.approve(proposal);
-if (proposal.command().dismisses(client.id())) { return "done: this key leaves the authority"; }
+            checkArgument(
+                    proposal.command()
+                            .request()
+                            .map(request ->
+                                    new RequestText(client).request(request).isPresent())
+                            .orElse(true),
+                    "this request cannot be shown, so it was not approved: ask for a plain command");
+            Reply reply = authority.approve(proposal);
+            if (proposal.command().dismisses(client.id())) {
+                return "done: this key leaves the authority";
+            }
             return proposal.command()
                     .request()
                     .map(request -> "done: " + new RequestText(client).answer(request, reply))

@@ -1,10 +1,5 @@
 package org.kingcobra.cli.group;
 
-import java.util.Map;
-import org.kingcobra.bft.model.ClientId;
-import java.util.HexFormat;
-import java.util.TreeMap;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Sets;
@@ -18,9 +13,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Address;
@@ -37,6 +35,7 @@ import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
@@ -108,10 +107,11 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--change",
             split = ",",
-            paramLabel = "PARTY=KEY", description = "with --cards: the confirmed key of a party that joins or has a new one; none if it leaves")
-private Map<String, String> changes = new TreeMap<>();
+            paramLabel = "PARTY=KEY",
+            description = "with --cards: the confirmed key of a party that joins or has a new one; none if it leaves")
+    private Map<String, String> changes = new TreeMap<>();
 
-@Override
+    @Override
     public Integer call() throws UsageException {
         Optional<GroupConfig> old = GroupFileOptions.checked(() -> configFile
                 .map(GroupConfig::load)
@@ -158,7 +158,10 @@ private Map<String, String> changes = new TreeMap<>();
                     "%s accepts another successor, and two groups must never run: delete it only if that one cannot get enough consents",
                     file);
             Files.writeString(file, consent.text());
-if (!rebuilt.oldAuthority().includes(consent.key())) { lines.add("Your key is new, so your consent does not count for the old group. If you have an old key, name it with --as."); }
+            if (!rebuilt.oldAuthority().includes(consent.key())) {
+                lines.add(
+                        "Your key is new, so your consent does not count for the old group. If you have an old key, name it with --as.");
+            }
             lines.add("If you accept this, send " + file
                     + " to the other parties. Then repeat the command with --consents.");
         } else {
@@ -172,23 +175,30 @@ if (!rebuilt.oldAuthority().includes(consent.key())) { lines.add("Your key is ne
     /** Anybody can make a card in any name. So each must have its party's old key, unless the operator expects a change. */
     private void checkChanges(Authority old, Consortium parties) {
         Map<String, String> expected = new TreeMap<>();
-old.parties().forEach((key, party) -> expected.put(party, hex(key)));
-expected.putAll(changes);
-expected.values().removeIf("none"::equals);
-for (PartyCard card : parties.cards()) {
-checkArgument(hex(card.key()).equals(expected.remove(card.party())), "the card of %s has an unexpected key. A party copies its authority.p12 into the new folder before it makes its card."
- + " If the key is really new, let that party read it to you, and add --change %s=KEY", card.party(), card.party());
-}
-checkArgument(expected.isEmpty(), "the cards of %s are missing: add them, or --change PARTY=none", expected.keySet());
-checkArgument(
+        old.parties().forEach((key, party) -> expected.put(party, hex(key)));
+        expected.putAll(changes);
+        expected.values().removeIf("none"::equals);
+        for (PartyCard card : parties.cards()) {
+            checkArgument(
+                    hex(card.key()).equals(expected.remove(card.party())),
+                    "the card of %s has an unexpected key. A party copies its authority.p12 into the new folder before it makes its card."
+                            + " If the key is really new, let that party read it to you, and add --change %s=KEY",
+                    card.party(),
+                    card.party());
+        }
+        checkArgument(
+                expected.isEmpty(), "the cards of %s are missing: add them, or --change PARTY=none", expected.keySet());
+        checkArgument(
                 cards.threshold.isPresent() || parties.threshold() == old.threshold(),
                 "the old group had the threshold %s: name the new one with --threshold",
                 old.threshold());
     }
 
-    private static String hex(ClientId key) { return HexFormat.of().formatHex(key.key().toByteArray()); }
+    private static String hex(ClientId key) {
+        return HexFormat.of().formatHex(key.key().toByteArray());
+    }
 
-private List<String> ownerKeys() {
+    private List<String> ownerKeys() {
         return signers.isEmpty() ? List.of(GroupConfig.AUTHORITY) : signers;
     }
 

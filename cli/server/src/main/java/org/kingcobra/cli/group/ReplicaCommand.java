@@ -58,7 +58,10 @@ public final class ReplicaCommand implements Callable<Integer> {
             description = "the folder of its log and state (default: replica-N beside the keys)")
     private Optional<Path> data = Optional.empty();
 
-    @Option(names = "--history", paramLabel = "FOLDER", description = "keep every batch for ever in this folder, for kingcobra history (default: off)")
+    @Option(
+            names = "--history",
+            paramLabel = "FOLDER",
+            description = "keep every batch for ever in this folder, for kingcobra history (default: off)")
     private Optional<Path> history = Optional.empty();
 
     @Option(

@@ -1,7 +1,5 @@
 package org.kingcobra.cli.group;
 
-import org.kingcobra.bft.idempotency.IdempotencyService;
-
 import com.google.protobuf.ByteString;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +7,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -47,7 +46,9 @@ final class RequestText {
     }
 
     /** A request id would hide any other command in its bytes. */
-private Optional<ApiSchema.Entry> command(String name) { return schema.entries().stream().filter(entry -> !entry.service().equals(IdempotencyService.NAME))
+    private Optional<ApiSchema.Entry> command(String name) {
+        return schema.entries().stream()
+                .filter(entry -> !entry.service().equals(IdempotencyService.NAME))
                 .filter(entry ->
                         entry.kind() == ApiSchema.Kind.COMMAND && entry.name().equals(name))
                 .findFirst();

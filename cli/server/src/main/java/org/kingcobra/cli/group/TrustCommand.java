@@ -1,12 +1,11 @@
 package org.kingcobra.cli.group;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Client;
-import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.UsageException;
 import org.kingcobra.http.HttpGateway;
-import java.time.Duration;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

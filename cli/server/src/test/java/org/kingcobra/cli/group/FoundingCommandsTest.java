@@ -1,42 +1,42 @@
 package org.kingcobra.cli.group;
 
-import org.kingcobra.bft.Address;
-import java.util.Map;
-import org.kingcobra.cli.StandardServices;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Set;
-import java.util.List;
-import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.court.CourtCommands;
-import org.kingcobra.cli.UsageException;
-import org.kingcobra.cli.ExitCode;
-import java.nio.file.Files;
-import org.kingcobra.mac.LedgerCommands;
-import java.nio.file.Path;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.PartyCard;
-import java.time.Instant;
-import org.kingcobra.cli.CommandRun;
-import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.testing.ServiceHarness;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.model.ClientId;
-import java.util.ArrayList;
-import org.junit.jupiter.api.io.TempDir;
-import com.google.common.collect.Maps;
-import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.Proposal;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.Maps;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.court.CourtCommands;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
 
 class FoundingCommandsTest {
     private static final List<String> PARTIES = List.of("a", "b", "c", "d");
@@ -46,21 +46,33 @@ class FoundingCommandsTest {
     @BeforeEach
     void makeCards(@TempDir Path temporary) throws IOException {
         folder = temporary;
-        for (String name : PARTIES) { Files.writeString(folder.resolve(name), card(name, name).text()); }
+        for (String name : PARTIES) {
+            Files.writeString(folder.resolve(name), card(name, name).text());
+        }
     }
 
     private static PartyCard card(String name, String key) {
-        return PartyCard.sign(name, Identities.wellKnown(key), Identities.wellKnown("replica of " + name), new Address(name, 1), Instant.EPOCH);
+        return PartyCard.sign(
+                name,
+                Identities.wellKnown(key),
+                Identities.wellKnown("replica of " + name),
+                new Address(name, 1),
+                Instant.EPOCH);
     }
 
     private CommandRun init(String target, String cards, String... options) {
-        List<String> words = new ArrayList<>(List.of("init", "--dir", folder.resolve(target).toString(), "--cards"));
-        cards.chars().forEach(name -> words.add(folder.resolve(Character.toString(name)).toString()));
+        List<String> words =
+                new ArrayList<>(List.of("init", "--dir", folder.resolve(target).toString(), "--cards"));
+        cards.chars()
+                .forEach(name ->
+                        words.add(folder.resolve(Character.toString(name)).toString()));
         words.addAll(List.of(options));
         return CommandRun.of(words.toArray(String[]::new));
     }
 
-    private Path file(String target) { return folder.resolve(target).resolve(GroupConfig.FILE_NAME); }
+    private Path file(String target) {
+        return folder.resolve(target).resolve(GroupConfig.FILE_NAME);
+    }
 
     private void assertRefused(String reason, String cards, String... options) {
         CommandRun run = init("new", cards, options);
@@ -98,19 +110,30 @@ class FoundingCommandsTest {
     @Test
     void twoPartiesNeitherMintNorOverrideTheCourt() throws UsageException {
         init("coins", "abcd", "--standard-services");
-        Mount[] mounts = StandardServices.mounts(GroupConfig.load(file("coins")).services()).toArray(Mount[]::new);
+        Mount[] mounts = StandardServices.mounts(GroupConfig.load(file("coins")).services())
+                .toArray(Mount[]::new);
         ServiceHarness group = ServiceHarness.ofParties(PARTIES, 3, mounts);
         ClientId friend = group.client("friend").id();
-        for (Command<?> command : List.<Command<?>>of(new LedgerCommands.Mint(100, 1, friend), new CourtCommands.Enrol(friend), new CourtCommands.Dismiss(friend))) {
+        for (Command<?> command : List.<Command<?>>of(
+                new LedgerCommands.Mint(100, 1, friend),
+                new CourtCommands.Enrol(friend),
+                new CourtCommands.Dismiss(friend))) {
             Map<String, Digest> before = group.stateRoots();
             assertTrue(group.client("a").submit(command).join().is(CoreStatus.APPROVAL_RECORDED));
             GroupAuthority second = new GroupAuthority(group.client("b"));
             Proposal proposal = second.proposals().get(0);
             assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> second.approve(proposal));
-            assertEquals(Set.of("host"), Maps.difference(before, group.stateRoots()).entriesDiffering().keySet());
+            assertEquals(
+                    Set.of("host"),
+                    Maps.difference(before, group.stateRoots())
+                            .entriesDiffering()
+                            .keySet());
             new GroupAuthority(group.client("c")).approve(proposal);
         }
         assertEquals(100, group.service(Ledger.class).balance(friend));
-        assertTrue(group.client("a").submit(new CourtCommands.Lift(friend, "a favour")).join().is(CoreStatus.APPROVAL_RECORDED));
+        assertTrue(group.client("a")
+                .submit(new CourtCommands.Lift(friend, "a favour"))
+                .join()
+                .is(CoreStatus.APPROVAL_RECORDED));
     }
 }

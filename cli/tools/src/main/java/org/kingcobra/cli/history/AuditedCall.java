@@ -1,28 +1,27 @@
 package org.kingcobra.cli.history;
 
-import java.util.HexFormat;
-import com.google.protobuf.InvalidProtocolBufferException;
-import org.kingcobra.bft.Reply;
-import java.util.Set;
-import java.util.List;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.internal.history.HistoryReplay;
-import org.kingcobra.bft.internal.util.Wire;
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.internal.wire.HostCommand;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.NamedRequest;
-import java.util.Optional;
-import java.util.HashSet;
-import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.CoreStatus;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * One executed request, without the request id, ordered read or approval around it.
@@ -30,7 +29,15 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
  * @param isRepeat whether the reply is the remembered one of its request id
  * @param proposal the number of the proposal that it approves; 0 for none
  */
-record AuditedCall(long batch, HistoryReplay.Call signed, Kind kind, RequestedOperation request, Reply reply, Optional<String> requestId, boolean isRepeat, long proposal) {
+record AuditedCall(
+        long batch,
+        HistoryReplay.Call signed,
+        Kind kind,
+        RequestedOperation request,
+        Reply reply,
+        Optional<String> requestId,
+        boolean isRepeat,
+        long proposal) {
     enum Kind {
         COMMAND,
         QUERY,
@@ -45,12 +52,29 @@ record AuditedCall(long batch, HistoryReplay.Call signed, Kind kind, RequestedOp
         Set<List<Object>> finalIds = new HashSet<>();
         List<AuditedCall> all = new ArrayList<>();
         for (HistoryReplay.Call call : calls) {
-            Optional<ExecuteOnce> once = call.request().service() == NamedRequest.TAG ? NamedRequest.decode(call.request().payload(), ExecuteOnce.class) : Optional.empty();
-            Optional<Outcome> outcome = once.filter(unused -> call.reply().isDone()).flatMap(unused -> RecordCodec.of(Outcome.class).tryDecode(call.reply().result()));
-            boolean isRepeat = outcome.isPresent() && outcome.get().isFinal()
-                    && (outcome.get().sequence() != batch || !finalIds.add(List.of(call.caller().client(), once.orElseThrow().id())));
-            RequestedOperation request = once.map(inner -> new RequestedOperation(inner.service(), inner.payload())).orElse(call.request());
-            all.add(new AuditedCall(batch, call, Kind.COMMAND, request, outcome.map(Outcome::reply).orElse(call.reply()), once.map(ExecuteOnce::id), isRepeat, 0).unwrapped());
+            Optional<ExecuteOnce> once = call.request().service() == NamedRequest.TAG
+                    ? NamedRequest.decode(call.request().payload(), ExecuteOnce.class)
+                    : Optional.empty();
+            Optional<Outcome> outcome = once.filter(unused -> call.reply().isDone())
+                    .flatMap(unused ->
+                            RecordCodec.of(Outcome.class).tryDecode(call.reply().result()));
+            boolean isRepeat = outcome.isPresent()
+                    && outcome.get().isFinal()
+                    && (outcome.get().sequence() != batch
+                            || !finalIds.add(List.of(
+                                    call.caller().client(), once.orElseThrow().id())));
+            RequestedOperation request = once.map(inner -> new RequestedOperation(inner.service(), inner.payload()))
+                    .orElse(call.request());
+            all.add(new AuditedCall(
+                            batch,
+                            call,
+                            Kind.COMMAND,
+                            request,
+                            outcome.map(Outcome::reply).orElse(call.reply()),
+                            once.map(ExecuteOnce::id),
+                            isRepeat,
+                            0)
+                    .unwrapped());
         }
         return all;
     }
@@ -59,10 +83,16 @@ record AuditedCall(long batch, HistoryReplay.Call signed, Kind kind, RequestedOp
         HostCommand core = core();
         if (core.hasRead()) {
             int service = core.getRead().getService();
-            return as(service == CoreCommands.TAG ? Kind.CORE : Kind.QUERY, new RequestedOperation(service, core.getRead().getQuery()), 0);
+            return as(
+                    service == CoreCommands.TAG ? Kind.CORE : Kind.QUERY,
+                    new RequestedOperation(service, core.getRead().getQuery()),
+                    0);
         } else if (core.hasAuthority()) {
             AuthorityCommandProto approval = core.getAuthority();
-            return as(Kind.AUTHORITY, approval.hasRequest() ? new RequestedOperation(NamedRequest.TAG, approval.getRequest()) : request, approval.getProposal());
+            return as(
+                    Kind.AUTHORITY,
+                    approval.hasRequest() ? new RequestedOperation(NamedRequest.TAG, approval.getRequest()) : request,
+                    approval.getProposal());
         } else if (request.service() == CoreCommands.TAG) {
             return as(Kind.CORE, request, 0);
         }
@@ -76,7 +106,9 @@ record AuditedCall(long batch, HistoryReplay.Call signed, Kind kind, RequestedOp
     /** The request as a command of the core; one without a case for any other request. */
     HostCommand core() {
         try {
-            return HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), request.service() == CoreCommands.TAG ? request.payload() : ByteString.EMPTY));
+            return HostCommand.parseFrom(Wire.bounded(
+                    HostCommand.getDefaultInstance(),
+                    request.service() == CoreCommands.TAG ? request.payload() : ByteString.EMPTY));
         } catch (InvalidProtocolBufferException e) {
             return HostCommand.getDefaultInstance();
         }

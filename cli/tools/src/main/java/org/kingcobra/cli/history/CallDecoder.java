@@ -1,30 +1,29 @@
 package org.kingcobra.cli.history;
 
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.service.Services;
-import java.util.List;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import com.google.protobuf.ByteString;
-import org.kingcobra.http.internal.JsonDecoder;
-import org.kingcobra.bft.Mount;
-import java.util.Map;
-import com.google.common.base.CharMatcher;
-import org.kingcobra.bft.schema.RecordCodec;
-import java.time.format.DateTimeFormatter;
-import org.kingcobra.bft.internal.wire.HostCommand;
 import com.google.common.base.Ascii;
-import org.kingcobra.bft.Requester;
+import com.google.common.base.CharMatcher;
+import com.google.protobuf.ByteString;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
-import java.util.HashMap;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.schema.ApiSchema;
-
-import java.time.format.DateTimeFormatterBuilder;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.http.internal.JsonDecoder;
 
 /** Turns requests and answers into JSON, by the services' newest schema. Any client may have written the bytes. */
 final class CallDecoder {
@@ -46,26 +45,38 @@ final class CallDecoder {
 
         String text() {
             Requester caller = call.signed().caller();
-            return call.batch() + " " + TIME.format(call.time()) + " " + caller.party().map(party -> party + "/").orElse("") + caller.client().abbreviated()
-                    + " " + (NAME.matchesAllOf(type) && !type.isEmpty() ? type : quoted(type)) + " " + request + " -> " + call.reply().statusName()
+            return call.batch() + " " + TIME.format(call.time()) + " "
+                    + caller.party().map(party -> party + "/").orElse("")
+                    + caller.client().abbreviated()
+                    + " " + (NAME.matchesAllOf(type) && !type.isEmpty() ? type : quoted(type)) + " " + request + " -> "
+                    + call.reply().statusName()
                     + (answer.equals(NULL) ? "" : " " + answer)
-                    + call.requestId().map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + quoted(id) + ")").orElse("")
+                    + call.requestId()
+                            .map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + quoted(id) + ")")
+                            .orElse("")
                     + (call.proposal() == 0 ? "" : " (approves proposal " + call.proposal() + ")");
         }
 
         String json() {
             return "{\"batch\":" + call.batch() + ",\"time\":\"" + call.time() + "\",\"caller\":\"" + call.caller()
-                    + "\",\"party\":" + call.signed().caller().party().map(CallDecoder::quoted).orElse(NULL)
+                    + "\",\"party\":"
+                    + call.signed().caller().party().map(CallDecoder::quoted).orElse(NULL)
                     + ",\"kind\":\"" + kind() + "\",\"type\":" + quoted(type) + ",\"request\":" + request
                     + ",\"status\":" + quoted(call.reply().statusName()) + ",\"answer\":" + answer
-                    + ",\"requestId\":" + call.requestId().map(CallDecoder::quoted).orElse(NULL)
-                    + ",\"isRepeat\":" + call.isRepeat() + ",\"proposal\":" + (call.proposal() == 0 ? NULL : Long.toString(call.proposal())) + "}";
+                    + ",\"requestId\":"
+                    + call.requestId().map(CallDecoder::quoted).orElse(NULL)
+                    + ",\"isRepeat\":" + call.isRepeat() + ",\"proposal\":"
+                    + (call.proposal() == 0 ? NULL : Long.toString(call.proposal())) + "}";
         }
     }
 
-    static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+    static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     static final String NULL = "null";
-    private static final CharMatcher NAME = CharMatcher.inRange('a', 'z').or(CharMatcher.inRange('A', 'Z')).or(CharMatcher.anyOf("0123456789._-")).precomputed();
+    private static final CharMatcher NAME = CharMatcher.inRange('a', 'z')
+            .or(CharMatcher.inRange('A', 'Z'))
+            .or(CharMatcher.anyOf("0123456789._-"))
+            .precomputed();
 
     /** The group may have refused a request unread. A larger one stays bytes, because a long number takes quadratic time. */
     private static final int REFUSED_BYTES_MAX = 64 << 10;
@@ -76,7 +87,9 @@ final class CallDecoder {
 
     CallDecoder(List<Mount> mounts) {
         schema = Services.schema(mounts, RecordCodec.NEWEST);
-        schema.entries().stream().filter(entry -> entry.kind() != ApiSchema.Kind.EVENT).forEach(entry -> requests.put(entry.name(), entry));
+        schema.entries().stream()
+                .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT)
+                .forEach(entry -> requests.put(entry.name(), entry));
         mounts.forEach(mount -> services.put(mount.tag(), mount.name()));
     }
 
@@ -85,20 +98,35 @@ final class CallDecoder {
         Reply reply = call.reply();
         HostCommand core = call.core();
         if (core.hasAuthority()) {
-            return untyped(call, Ascii.toLowerCase(core.getAuthority().getCommandCase().name()), inWords(core.getAuthority().toByteString()));
+            return untyped(
+                    call,
+                    Ascii.toLowerCase(core.getAuthority().getCommandCase().name()),
+                    inWords(core.getAuthority().toByteString()));
         } else if (request.service() == CoreCommands.TAG) {
             return untyped(call, Ascii.toLowerCase(core.getCommandCase().name()), bytes(request.payload()));
         }
-        Optional<NamedRequest> named = request.service() == NamedRequest.TAG ? NamedRequest.decode(request.payload()) : Optional.empty();
+        Optional<NamedRequest> named =
+                request.service() == NamedRequest.TAG ? NamedRequest.decode(request.payload()) : Optional.empty();
         if (named.isEmpty()) {
-            return untyped(call, services.getOrDefault(request.service(), "tag-" + request.service()), bytes(request.payload()));
+            return untyped(
+                    call,
+                    services.getOrDefault(request.service(), "tag-" + request.service()),
+                    bytes(request.payload()));
         }
-        Optional<ApiSchema.Entry> entry = Optional.ofNullable(requests.get(named.get().name()))
+        Optional<ApiSchema.Entry> entry = Optional.ofNullable(
+                        requests.get(named.get().name()))
                 .filter(unused -> !reply.is(CoreStatus.MALFORMED_COMMAND) && !reply.is(CoreStatus.TYPES_DIFFER))
-.filter(unused -> reply.effective() || request.payload().size() <= REFUSED_BYTES_MAX);
-        Optional<String> body = entry.flatMap(known -> JsonDecoder.decoded(schema, named.get().body(), unused -> known.type()));
-        Optional<String> answer = entry.filter(unused -> reply.isDone()).flatMap(known -> JsonDecoder.decoded(schema, reply.result(), unused -> known.answer().orElseThrow()));
-        return new Shown(call, named.get().name(), body.orElseGet(() -> bytes(named.get().body())), answer.orElseGet(() -> explanation(reply)),
+                .filter(unused -> reply.effective() || request.payload().size() <= REFUSED_BYTES_MAX);
+        Optional<String> body =
+                entry.flatMap(known -> JsonDecoder.decoded(schema, named.get().body(), unused -> known.type()));
+        Optional<String> answer = entry.filter(unused -> reply.isDone())
+                .flatMap(known -> JsonDecoder.decoded(
+                        schema, reply.result(), unused -> known.answer().orElseThrow()));
+        return new Shown(
+                call,
+                named.get().name(),
+                body.orElseGet(() -> bytes(named.get().body())),
+                answer.orElseGet(() -> explanation(reply)),
                 entry.filter(unused -> body.isPresent() && answer.isPresent()));
     }
 
@@ -124,7 +152,9 @@ final class CallDecoder {
         if (bytes.isEmpty()) {
             return NULL;
         }
-        return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8()) ? SafeText.json(bytes) : JsonDecoder.undecoded(bytes);
+        return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8())
+                ? SafeText.json(bytes)
+                : JsonDecoder.undecoded(bytes);
     }
 
     static String quoted(String text) {

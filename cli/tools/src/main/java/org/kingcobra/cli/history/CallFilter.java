@@ -1,32 +1,41 @@
 package org.kingcobra.cli.history;
 
-import java.util.HexFormat;
-import java.util.ArrayList;
-import org.kingcobra.cli.UsageException;
-import java.util.function.Predicate;
 import com.google.common.base.Ascii;
-import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.GroupConfig;
-import java.util.Optional;
-import java.util.List;
 import java.time.Instant;
-import org.kingcobra.bft.model.ClientId;
-
-import picocli.CommandLine.Option;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Option;
 
 /** The options that choose commands. A command must match each option that is given, in one of its values. */
 final class CallFilter {
-    @Option(names = "--key", paramLabel = "KEY", description = "only this caller: a name in group.yaml, or the first hexadecimal digits of a key. Repeatable")
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description =
+                    "only this caller: a name in group.yaml, or the first hexadecimal digits of a key. Repeatable")
     private List<String> keys = new ArrayList<>();
 
     @Option(names = "--party", paramLabel = "NAME", description = "only this party and its clients. Repeatable")
     private List<String> parties = new ArrayList<>();
 
-    @Option(names = "--type", paramLabel = "NAME", description = "only this type of request, such as Offer or permit. Repeatable")
+    @Option(
+            names = "--type",
+            paramLabel = "NAME",
+            description = "only this type of request, such as Offer or permit. Repeatable")
     private List<String> types = new ArrayList<>();
 
-    @Option(names = "--since", paramLabel = "TIME", description = "only from this agreed time on, such as 2030-12-31 or 2030-12-31T12:00:00Z")
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "only from this agreed time on, such as 2030-12-31 or 2030-12-31T12:00:00Z")
     private Optional<String> since = Optional.empty();
 
     @Option(names = "--before", paramLabel = "TIME", description = "only before this agreed time")
@@ -45,9 +54,14 @@ final class CallFilter {
         for (String key : keys) {
             ClientId named = group.clients().get(key);
             if (named == null && !key.matches("\\p{XDigit}{8,64}")) {
-                throw new UsageException(SafeText.line("unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of " + group.clients().keySet()));
+                throw new UsageException(
+                        SafeText.line("unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of "
+                                + group.clients().keySet()));
             }
-            prefixes.add(named == null ? Ascii.toLowerCase(key) : HexFormat.of().formatHex(named.key().toByteArray()));
+            prefixes.add(
+                    named == null
+                            ? Ascii.toLowerCase(key)
+                            : HexFormat.of().formatHex(named.key().toByteArray()));
         }
         Instant from = since.isPresent() ? time(since.get()) : Instant.MIN;
         Instant end = before.isPresent() ? time(before.get()) : Instant.MAX;
@@ -66,7 +80,8 @@ final class CallFilter {
         try {
             return Instant.parse(text.contains("T") ? text : text + "T00:00:00Z");
         } catch (DateTimeParseException e) {
-            throw new UsageException("invalid time " + SafeText.of(text) + ": expected a day in UTC such as 2030-12-31, or a time such as 2030-12-31T12:00:00Z");
+            throw new UsageException("invalid time " + SafeText.of(text)
+                    + ": expected a day in UTC such as 2030-12-31, or a time such as 2030-12-31T12:00:00Z");
         }
     }
 }

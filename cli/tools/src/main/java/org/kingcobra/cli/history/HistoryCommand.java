@@ -1,39 +1,42 @@
 package org.kingcobra.cli.history;
 
-import org.kingcobra.bft.internal.history.HistoryException;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.ProgressPrinter;
-import java.io.PrintWriter;
-import org.kingcobra.bft.internal.history.HistoryReplay;
-import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.execution.Execution;
+import com.google.common.primitives.Booleans;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.cli.ServiceOptions;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.cli.group.GroupFileOptions;
-import org.kingcobra.bft.Mount;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.kingcobra.cli.UsageException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import java.util.Optional;
-import java.io.UncheckedIOException;
-
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.history.HistoryException;
+import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GroupFileOptions;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Model.CommandSpec;
-import com.google.common.primitives.Booleans;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-@Command(name = "history", description = "Checks a group's whole history offline, executes it again, and lists its commands.", mixinStandardHelpOptions = true, sortOptions = false)
+@Command(
+        name = "history",
+        description = "Checks a group's whole history offline, executes it again, and lists its commands.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class HistoryCommand implements Callable<Integer> {
     private static final int BAR_STEPS = 1_000;
@@ -41,10 +44,16 @@ public final class HistoryCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "FOLDER", arity = "1..*", description = "the --history folder of a replica, or a copy. Several folders complete each other")
+    @Parameters(
+            paramLabel = "FOLDER",
+            arity = "1..*",
+            description = "the --history folder of a replica, or a copy. Several folders complete each other")
     private List<Path> folders = new ArrayList<>();
 
-    @Option(names = "--config", paramLabel = "FILE", defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
             description = "the newest group.yaml that you trust (default: KINGCOBRA_CONFIG, or group/group.yaml)")
     private Path configFile;
 
@@ -54,13 +63,22 @@ public final class HistoryCommand implements Callable<Integer> {
     @Mixin
     private CallFilter filter;
 
-    @Option(names = "--to-batch", paramLabel = "N", description = "stop after this batch, and fail if the history does not reach it")
+    @Option(
+            names = "--to-batch",
+            paramLabel = "N",
+            description = "stop after this batch, and fail if the history does not reach it")
     private long lastBatch = HistoryReplay.TO_THE_END;
 
-    @Option(names = "--tables", paramLabel = "FOLDER", description = "write commands, events and maps as Parquet files into this new folder, instead of the list")
+    @Option(
+            names = "--tables",
+            paramLabel = "FOLDER",
+            description = "write commands, events and maps as Parquet files into this new folder, instead of the list")
     private Optional<Path> tablesFolder = Optional.empty();
 
-    @Option(names = "--receipt", paramLabel = "FILE", description = "confirm a receipt, also one of retired keys or of a group before a recovery")
+    @Option(
+            names = "--receipt",
+            paramLabel = "FILE",
+            description = "confirm a receipt, also one of retired keys or of a group before a recovery")
     private Optional<Path> receiptFile = Optional.empty();
 
     @Option(names = "--json", description = "print one JSON object for each command, and one for the verdict")
@@ -96,22 +114,31 @@ public final class HistoryCommand implements Callable<Integer> {
                 notes.add("No command matches the filters: check the spelling of their names.");
             }
             if (tables != null) {
-                notes.add(result.shortfall().isEmpty() ? tables.finish(result.executor()) : "No tables were written: add --to-batch " + result.executor().sequence() + " for the proven part.");
+                notes.add(
+                        result.shortfall().isEmpty()
+                                ? tables.finish(result.executor())
+                                : "No tables were written: add --to-batch "
+                                        + result.executor().sequence() + " for the proven part.");
             }
             notes.add("The group may have later batches: compare the last one with kingcobra status.");
-            return report(result.shortfall().isEmpty() ? Finding.VALID : Finding.UNPROVEN,
-                    result.shortfall().orElse("executed " + listing.commands + " commands again, from the founding on"), Optional.of(result), notes);
+            return report(
+                    result.shortfall().isEmpty() ? Finding.VALID : Finding.UNPROVEN,
+                    result.shortfall().orElse("executed " + listing.commands + " commands again, from the founding on"),
+                    Optional.of(result),
+                    notes);
         } catch (HistoryException e) {
             return report(Finding.REFUSED, String.valueOf(e.getMessage()), Optional.empty(), List.of());
         } catch (IOException | UncheckedIOException e) {
-            throw new UsageException(SafeText.line("cannot read or write a file (" + e + "): check its path, and the free space"));
+            throw new UsageException(
+                    SafeText.line("cannot read or write a file (" + e + "): check its path, and the free space"));
         }
     }
 
     private void checkOptions() throws UsageException {
         for (Path folder : folders) {
             if (!Files.isDirectory(folder)) {
-                throw new UsageException(SafeText.line(folder + " is no folder: name the one that a replica got with --history"));
+                throw new UsageException(
+                        SafeText.line(folder + " is no folder: name the one that a replica got with --history"));
             }
         }
         if (lastBatch < 0) {
@@ -126,30 +153,53 @@ public final class HistoryCommand implements Callable<Integer> {
     private int confirm(Decoded<ReceiptClaim> read, GroupConfig config, List<Mount> mounts) throws IOException {
         Optional<ReceiptClaim> claim = read.toOptional();
         if (claim.isEmpty()) {
-            return report(Finding.REFUSED, "the receipt is invalid, because " + read.match(valid -> "", reason -> reason), Optional.empty(), List.of());
+            return report(
+                    Finding.REFUSED,
+                    "the receipt is invalid, because " + read.match(valid -> "", reason -> reason),
+                    Optional.empty(),
+                    List.of());
         }
         long batch = claim.get().entry().sequence();
         Listing listing = new Listing(mounts, claim.get()::isAbout, Optional.empty(), claim);
         HistoryReplay.Result result = HistoryReplay.run(folders, config, mounts, lastBatch, listing);
         if (listing.isConfirmed) {
-            return report(Finding.CONFIRMED, "batch " + batch + " holds the receipt's request and answer", Optional.of(result), result.notes());
+            return report(
+                    Finding.CONFIRMED,
+                    "batch " + batch + " holds the receipt's request and answer",
+                    Optional.of(result),
+                    result.notes());
         } else if (batch > result.executor().sequence()) {
-            return report(Finding.UNPROVEN, "the receipt names batch " + batch + ", but " + result.shortfall().orElse("the history ends earlier: add a newer history folder"), Optional.of(result), result.notes());
+            return report(
+                    Finding.UNPROVEN,
+                    "the receipt names batch " + batch + ", but "
+                            + result.shortfall().orElse("the history ends earlier: add a newer history folder"),
+                    Optional.of(result),
+                    result.notes());
         }
-        return report(Finding.REFUSED, "the history has no such request and answer in batch " + batch + ", so the receipt is forged, or a recovery has dropped its batch", Optional.of(result), result.notes());
+        return report(
+                Finding.REFUSED,
+                "the history has no such request and answer in batch " + batch
+                        + ", so the receipt is forged, or a recovery has dropped its batch",
+                Optional.of(result),
+                result.notes());
     }
 
     private int report(Finding finding, String reason, Optional<HistoryReplay.Result> result, List<String> notes) {
         PrintWriter out = spec.commandLine().getOut();
         Optional<BatchExecutor> end = result.map(HistoryReplay.Result::executor);
         if (json) {
-            out.print("{\"schema\":\"kingcobra.history\",\"version\":1,\"verdict\":\"" + finding + "\",\"reason\":" + CallDecoder.quoted(reason)
-                    + end.map(state -> ",\"lastBatch\":" + state.sequence() + ",\"lastTime\":\"" + AuditedCall.instant(state.agreedTimeMicros()) + "\",\"chainHead\":\"" + state.chainHead() + "\"").orElse("")
+            out.print("{\"schema\":\"kingcobra.history\",\"version\":1,\"verdict\":\"" + finding + "\",\"reason\":"
+                    + CallDecoder.quoted(reason)
+                    + end.map(state -> ",\"lastBatch\":" + state.sequence() + ",\"lastTime\":\""
+                                    + AuditedCall.instant(state.agreedTimeMicros()) + "\",\"chainHead\":\""
+                                    + state.chainHead() + "\"")
+                            .orElse("")
                     + notes.stream().map(CallDecoder::quoted).collect(Collectors.joining(",", ",\"notes\":[", "]}\n")));
         } else {
             out.print(finding + ": " + SafeText.line(reason) + ".\n");
-            end.ifPresent(state -> out.print("The history is proven up to batch " + state.sequence() + " of " + CallDecoder.TIME.format(AuditedCall.instant(state.agreedTimeMicros()))
-                    + ", with the chain head " + state.chainHead() + ".\n"));
+            end.ifPresent(state -> out.print("The history is proven up to batch " + state.sequence() + " of "
+                    + CallDecoder.TIME.format(AuditedCall.instant(state.agreedTimeMicros())) + ", with the chain head "
+                    + state.chainHead() + ".\n"));
             notes.forEach(note -> out.print(SafeText.line(note) + "\n"));
         }
         out.flush();
@@ -159,7 +209,8 @@ public final class HistoryCommand implements Callable<Integer> {
     /** Passes the wanted calls of each batch to the list or the tables. */
     private final class Listing implements HistoryReplay.Listener {
         private final PrintWriter out = spec.commandLine().getOut();
-        private final ProgressPrinter bar = new ProgressPrinter(spec.commandLine().getErr());
+        private final ProgressPrinter bar =
+                new ProgressPrinter(spec.commandLine().getErr());
         private final CallDecoder decoder;
         private final Predicate<AuditedCall> wanted;
         private final Optional<HistoryTables> tables;
@@ -168,7 +219,11 @@ public final class HistoryCommand implements Callable<Integer> {
         private long matches;
         private boolean isConfirmed;
 
-        Listing(List<Mount> mounts, Predicate<AuditedCall> wanted, Optional<HistoryTables> tables, Optional<ReceiptClaim> claim) {
+        Listing(
+                List<Mount> mounts,
+                Predicate<AuditedCall> wanted,
+                Optional<HistoryTables> tables,
+                Optional<ReceiptClaim> claim) {
             this.decoder = new CallDecoder(mounts);
             this.wanted = wanted;
             this.tables = tables;

@@ -1,45 +1,45 @@
 package org.kingcobra.cli.history;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.common.io.RecursiveDeleteOption;
-import org.kingcobra.bft.service.StateEntry;
-import com.google.common.base.Splitter;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
-import java.util.Arrays;
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.service.Declaration;
-import java.util.HashMap;
-import java.io.IOException;
-import java.nio.file.Files;
-import org.kingcobra.bft.schema.ApiSchema;
-import java.util.ArrayList;
-import org.kingcobra.cli.table.TableWriter;
-import org.kingcobra.bft.Service;
-import org.kingcobra.bft.service.Services;
-import java.nio.file.Path;
-import java.util.List;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import com.google.protobuf.ByteString;
-import com.google.common.io.MoreFiles;
-import org.kingcobra.http.internal.JsonDecoder;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.wire.Leaf;
-import java.util.Map;
-import java.util.stream.Collectors;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
-import java.io.UncheckedIOException;
-import java.util.Optional;
-import java.io.Closeable;
 import static java.util.Objects.requireNonNull;
-
 import static org.kingcobra.cli.history.RecordColumns.NUMBER;
 import static org.kingcobra.cli.history.RecordColumns.TEXT;
 import static org.kingcobra.cli.history.RecordColumns.TIME;
 import static org.kingcobra.cli.history.RecordColumns.TRUTH;
 import static org.kingcobra.cli.history.RecordColumns.column;
+
+import com.google.common.base.Splitter;
 import com.google.common.io.Closer;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Declaration;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.service.StateEntry;
+import org.kingcobra.cli.table.TableWriter;
+import org.kingcobra.http.internal.JsonDecoder;
 
 /** Writes commands, events and maps as Parquet files. Their folder appears only if the whole replay succeeds. */
 final class HistoryTables implements Closeable {
@@ -70,9 +70,16 @@ final class HistoryTables implements Closeable {
         this.target = target;
         this.mounts = mounts;
         schema = Services.schema(mounts, RecordCodec.NEWEST);
-        schema.entries().stream().filter(entry -> entry.kind() == ApiSchema.Kind.EVENT).forEach(entry -> eventTypes.put(entry.name(), entry));
+        schema.entries().stream()
+                .filter(entry -> entry.kind() == ApiSchema.Kind.EVENT)
+                .forEach(entry -> eventTypes.put(entry.name(), entry));
         draft = Files.createTempDirectory(requireNonNull(target.toAbsolutePath().getParent()), ".tables-");
-        commands = create("commands", CALL + texts("kind", "type", "request", "status", "answer") + column(TRUTH, "is_repeat") + column(NUMBER, "proposal"));
+        commands = create(
+                "commands",
+                CALL
+                        + texts("kind", "type", "request", "status", "answer")
+                        + column(TRUTH, "is_repeat")
+                        + column(NUMBER, "proposal"));
         events = create("events", WHEN + texts("subject", "type", "event"));
     }
 
@@ -93,7 +100,11 @@ final class HistoryTables implements Closeable {
         return typed.computeIfAbsent(name, unused -> {
             List<RecordColumns> parts = new ArrayList<>(List.of(new RecordColumns(types, entry.type(), roots.get(0))));
             entry.answer().ifPresent(type -> parts.add(new RecordColumns(types, type, roots.get(1))));
-            return new TypedTable(create(name, leading + parts.stream().map(RecordColumns::columns).collect(Collectors.joining())), parts);
+            return new TypedTable(
+                    create(
+                            name,
+                            leading + parts.stream().map(RecordColumns::columns).collect(Collectors.joining())),
+                    parts);
         });
     }
 
@@ -108,13 +119,31 @@ final class HistoryTables implements Closeable {
     /** The table of a command's type gets it only if it has succeeded now, so a sum there counts each effect once. */
     void addCall(long position, CallDecoder.Shown shown) {
         AuditedCall call = shown.call();
-        Object[] leading = {call.batch(), position, call.signed().agreedTimeMicros(), call.caller(), call.signed().caller().party(), call.requestId()};
+        Object[] leading = {
+            call.batch(),
+            position,
+            call.signed().agreedTimeMicros(),
+            call.caller(),
+            call.signed().caller().party(),
+            call.requestId()
+        };
         List<@Nullable Object> row = row(leading);
-        row.addAll(row(shown.kind(), shown.type(), shown.request(), call.reply().statusName(), shown.answer(), call.isRepeat(), Optional.of(call.proposal()).filter(number -> number != 0)));
+        row.addAll(row(
+                shown.kind(),
+                shown.type(),
+                shown.request(),
+                call.reply().statusName(),
+                shown.answer(),
+                call.isRepeat(),
+                Optional.of(call.proposal()).filter(number -> number != 0)));
         commands.write(row);
         if (shown.entry().isPresent() && !shown.isQuery() && !call.isRepeat()) {
-            table("command." + shown.type(), CALL, schema, shown.entry().get(), List.of("command", "answer")).write(row(leading), List.of(shown.request(), shown.answer()));
-        } else if (shown.entry().isEmpty() && call.reply().isDone() && call.request().service() != CoreCommands.TAG && call.kind() != AuditedCall.Kind.QUERY) {
+            table("command." + shown.type(), CALL, schema, shown.entry().get(), List.of("command", "answer"))
+                    .write(row(leading), List.of(shown.request(), shown.answer()));
+        } else if (shown.entry().isEmpty()
+                && call.reply().isDone()
+                && call.request().service() != CoreCommands.TAG
+                && call.kind() != AuditedCall.Kind.QUERY) {
             untyped++;
         }
     }
@@ -123,14 +152,27 @@ final class HistoryTables implements Closeable {
         long position = 0;
         for (Execution.Answer leaf : batch.leaves()) {
             if (leaf.topic().isPresent()) {
-                List<String> topic = Splitter.on('/').limit(2).splitToList(leaf.topic().get());
+                List<String> topic =
+                        Splitter.on('/').limit(2).splitToList(leaf.topic().get());
                 Optional<String> subject = topic.stream().skip(1).findFirst();
                 ByteString payload = payloadOf(leaf);
                 Optional<ApiSchema.Entry> entry = Optional.ofNullable(eventTypes.get(topic.get(0)));
-                Optional<String> json = entry.flatMap(known -> JsonDecoder.decoded(schema, payload, unused -> known.type()));
-                events.write(row(batch.sequence(), position, agreedTimeMicros, subject, topic.get(0), json.orElseGet(() -> CallDecoder.bytes(payload))));
+                Optional<String> json =
+                        entry.flatMap(known -> JsonDecoder.decoded(schema, payload, unused -> known.type()));
+                events.write(row(
+                        batch.sequence(),
+                        position,
+                        agreedTimeMicros,
+                        subject,
+                        topic.get(0),
+                        json.orElseGet(() -> CallDecoder.bytes(payload))));
                 if (json.isPresent()) {
-                    table("event." + topic.get(0), WHEN + texts("subject"), schema, entry.orElseThrow(), List.of("event"))
+                    table(
+                                    "event." + topic.get(0),
+                                    WHEN + texts("subject"),
+                                    schema,
+                                    entry.orElseThrow(),
+                                    List.of("event"))
                             .write(row(batch.sequence(), position, agreedTimeMicros, subject), List.of(json.get()));
                 } else {
                     untyped++;
@@ -157,13 +199,18 @@ final class HistoryTables implements Closeable {
                 Services.declarations(mount).stream()
                         .filter(each -> each.kind() == Declaration.Kind.MAP || each.kind() == Declaration.Kind.CELL)
                         .forEach(each -> writers.put(each.name(), writerOf(mount.name(), each, state.sequence())));
-                Services.entries(service).forEach(entry -> writers.getOrDefault(entry.collection(), timer -> {}).accept(entry));
+                Services.entries(service)
+                        .forEach(entry -> writers.getOrDefault(entry.collection(), timer -> {})
+                                .accept(entry));
             }
         }
         files.close();
         Files.move(draft, target);
         return "Wrote " + (typed.size() + 2) + " tables to " + target + "."
-                + (untyped == 0 ? "" : " " + untyped + " commands and events have no known type, so only commands.parquet and events.parquet hold them.");
+                + (untyped == 0
+                        ? ""
+                        : " " + untyped
+                                + " commands and events have no known type, so only commands.parquet and events.parquet hold them.");
     }
 
     private Consumer<StateEntry> writerOf(String service, Declaration collection, long batch) {
@@ -172,11 +219,25 @@ final class HistoryTables implements Closeable {
         ApiSchema types = builder.build();
         ApiSchema.Entry pair = types.entries().get(0);
         boolean isMap = collection.result().isPresent();
-        TypedTable table = table((isMap ? "map." : "cell.") + service + "." + collection.name(), column(NUMBER, "batch"), types, pair, isMap ? List.of("key", "value") : List.of("value"));
+        TypedTable table = table(
+                (isMap ? "map." : "cell.") + service + "." + collection.name(),
+                column(NUMBER, "batch"),
+                types,
+                pair,
+                isMap ? List.of("key", "value") : List.of("value"));
         JsonDecoder json = new JsonDecoder(types);
         return entry -> {
-            String first = json.decode(pair.type(), encoded(collection.type(), entry.key().orElse(entry.value())));
-            table.write(row(batch), isMap ? List.of(first, json.decode(pair.answer().orElseThrow(), encoded(collection.result().orElseThrow(), entry.value()))) : List.of(first));
+            String first = json.decode(
+                    pair.type(), encoded(collection.type(), entry.key().orElse(entry.value())));
+            table.write(
+                    row(batch),
+                    isMap
+                            ? List.of(
+                                    first,
+                                    json.decode(
+                                            pair.answer().orElseThrow(),
+                                            encoded(collection.result().orElseThrow(), entry.value())))
+                            : List.of(first));
         };
     }
 

@@ -1,19 +1,19 @@
 package org.kingcobra.cli.history;
 
-import org.kingcobra.bft.model.Decoded;
 import com.google.common.io.ByteStreams;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.io.InputStream;
-import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.bft.verify.Proven;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import com.google.protobuf.ByteString;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.execution.BatchEntry;
-import java.io.IOException;
-import java.nio.file.Files;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.verify.Proven;
 
 /**
  * What a receipt says about one batch. Its keys may be retired, or those of a predecessor, so only a replay can confirm it.
@@ -29,22 +29,29 @@ record ReceiptClaim(Proven.Answered call, BatchEntry entry) {
         }
         Optional<ProofFile> file = ProofFile.decode(bytes).toOptional();
         GroupConfig group = HistoryReplay.lineage(trusted).stream()
-                .filter(each -> file.map(ProofFile::group).equals(Optional.of(each.genesis().groupId())))
+                .filter(each -> file.map(ProofFile::group)
+                        .equals(Optional.of(each.genesis().groupId())))
                 .findFirst()
                 .orElse(trusted);
-        return ProofFile.verify(bytes, group.chain()).match(
-                proven -> (proven instanceof Proven.NeedsRetiredKeys unproven ? unproven.claim() : proven) instanceof Proven.Answered call
-                        ? Decoded.valid(new ReceiptClaim(call, BatchEntry.decode(file.orElseThrow().parts().get(1))))
-                        : Decoded.invalid("it is a proof against a replica, which kingcobra verify checks"),
-                Decoded::invalid);
+        return ProofFile.verify(bytes, group.chain())
+                .match(
+                        proven -> (proven instanceof Proven.NeedsRetiredKeys unproven ? unproven.claim() : proven)
+                                        instanceof Proven.Answered call
+                                ? Decoded.valid(new ReceiptClaim(
+                                        call,
+                                        BatchEntry.decode(
+                                                file.orElseThrow().parts().get(1))))
+                                : Decoded.invalid("it is a proof against a replica, which kingcobra verify checks"),
+                        Decoded::invalid);
     }
 
     /** The request's digest covers its group, so an equal answer cannot be that of another group. */
     boolean isIn(Execution batch) {
         return batch.sequence() == entry.sequence()
-                && batch.leaves().stream().anyMatch(leaf -> leaf.request().equals(entry.request())
-                        && leaf.agreedTimeMicros() == entry.agreedTimeMicros()
-                        && leaf.leaf().equals(entry.leaf()));
+                && batch.leaves().stream()
+                        .anyMatch(leaf -> leaf.request().equals(entry.request())
+                                && leaf.agreedTimeMicros() == entry.agreedTimeMicros()
+                                && leaf.leaf().equals(entry.leaf()));
     }
 
     boolean isAbout(AuditedCall other) {

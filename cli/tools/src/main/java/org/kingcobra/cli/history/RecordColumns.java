@@ -1,25 +1,25 @@
 package org.kingcobra.cli.history;
 
-import java.util.Set;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import com.google.common.primitives.Ints;
-import java.util.HashMap;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.schema.ApiSchema;
-import java.time.Duration;
-import java.time.LocalDate;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.JsonParser;
-import java.util.List;
-import java.util.TreeSet;
 import com.fasterxml.jackson.core.JsonFactory;
-import java.util.Map;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.primitives.Ints;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.schema.ApiSchema;
 
 /**
  * The Parquet columns of one type, which it fills from the JSON of {@link JsonDecoder}. A record gives a column for each field, such
@@ -57,19 +57,36 @@ final class RecordColumns {
                 for (ApiSchema.Member member : type.members()) {
                     String inner = type.form() == ApiSchema.Form.BOX ? path : path + "." + member.name();
                     if (member.label() == ApiSchema.Label.ONE || member.label() == ApiSchema.Label.OPTIONAL) {
-                        addType(inner, member.type(), Stream.concat(enclosing.stream(), Stream.of(index)).toList());
+                        addType(
+                                inner,
+                                member.type(),
+                                Stream.concat(enclosing.stream(), Stream.of(index))
+                                        .toList());
                     } else {
                         addColumn(inner, TEXT, text -> text);
                     }
                 }
             }
             case BOOL -> addColumn(path, TRUTH, Boolean::valueOf);
-            case BYTE, SHORT, INT32, INT64, UINT32, SINT32, SINT64, FIXED32, SFIXED32, SFIXED64 -> addColumn(path, NUMBER, Long::valueOf);
+            case BYTE, SHORT, INT32, INT64, UINT32, SINT32, SINT64, FIXED32, SFIXED32, SFIXED64 ->
+                addColumn(path, NUMBER, Long::valueOf);
             case UINT64, FIXED64 -> addColumn(path, "optional int64 %s (INTEGER(64,false));", Long::parseUnsignedLong);
             case FLOAT -> addColumn(path, "optional float %s;", Float::valueOf);
             case DOUBLE -> addColumn(path, "optional double %s;", Double::valueOf);
-            case INSTANT -> addColumn(path, TIME, text -> Math.max(-Long.MAX_VALUE, TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, Instant.parse(text)))));
-            case LOCAL_DATE -> addColumn(path, "optional int32 %s (DATE);", text -> Math.max(-Integer.MAX_VALUE, Ints.saturatedCast(LocalDate.parse(text).toEpochDay())));
+            case INSTANT ->
+                addColumn(
+                        path,
+                        TIME,
+                        text -> Math.max(
+                                -Long.MAX_VALUE,
+                                TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, Instant.parse(text)))));
+            case LOCAL_DATE ->
+                addColumn(
+                        path,
+                        "optional int32 %s (DATE);",
+                        text -> Math.max(
+                                -Integer.MAX_VALUE,
+                                Ints.saturatedCast(LocalDate.parse(text).toEpochDay())));
             default -> addColumn(path, TEXT, text -> text);
         }
     }
@@ -113,7 +130,8 @@ final class RecordColumns {
             }
         } else if (parser.currentToken().isStructStart()) {
             int from = (int) parser.currentTokenLocation().getCharOffset();
-            row.accept(cell.position(), json.substring(from, (int) parser.skipChildren().currentLocation().getCharOffset()));
+            row.accept(cell.position(), json.substring(from, (int)
+                    parser.skipChildren().currentLocation().getCharOffset()));
         } else {
             row.accept(cell.position(), cell.parser().apply(parser.getText()));
         }

@@ -35,8 +35,8 @@ public final class TableWriter implements Closeable {
             ParquetWriter<List<?>> writer = ParquetWriter.writeFile(schema, file.toFile(), (row, values) -> {
                 for (int i = 0; i < row.size(); i++) {
                     if (row.get(i) != null) {
- values.write(schema.getFieldName(i), row.get(i));
-}
+                        values.write(schema.getFieldName(i), row.get(i));
+                    }
                 }
             });
             return new TableWriter(writer::write, writer);

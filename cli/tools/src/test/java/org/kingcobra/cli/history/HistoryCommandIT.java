@@ -1,91 +1,89 @@
 package org.kingcobra.cli.history;
 
-import org.kingcobra.cli.FreeHosts;
-import com.google.common.base.Splitter;
-
-import org.kingcobra.bft.Client;
-import org.kingcobra.bft.schema.RecordCodec;
-import java.time.Duration;
-import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.service.ServiceCell;
-import java.util.stream.IntStream;
-import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.admin.GroupAuthority;
-import java.math.BigDecimal;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.ClientOptions;
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
-import java.sql.DriverManager;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.Query;
-import org.kingcobra.bft.Mount;
-import java.util.stream.Stream;
-import org.kingcobra.cli.ExitCode;
-import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.internal.execution.BatchEntry;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.wire.Leaf;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.Receipt;
-import org.awaitility.Awaitility;
-import org.kingcobra.bft.Backups;
-import org.kingcobra.bft.PartyCard;
-import org.kingcobra.bft.Clients;
-import java.util.stream.LongStream;
-import org.kingcobra.bft.internal.wire.HostCommand;
-import org.kingcobra.bft.Address;
-import java.nio.file.Path;
-import org.kingcobra.bft.model.Identity;
-import java.time.LocalDate;
-import java.util.TreeMap;
-import com.google.protobuf.ByteString;
-import java.util.Collections;
-import java.io.IOException;
-import org.kingcobra.bft.Proposal;
-import org.kingcobra.bft.RefusedException;
-import java.util.function.BiFunction;
-import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.ArrayList;
-import org.kingcobra.cli.StandardServices;
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import java.nio.file.Files;
-import org.kingcobra.bft.Consent;
-import java.sql.SQLException;
-import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.bft.Identities;
-
-import java.util.List;
-import org.kingcobra.bft.internal.execution.CoseReceipt;
-import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.service.Invocation;
-import java.util.Optional;
-import org.kingcobra.bft.internal.wire.AuthorityProto;
-import org.kingcobra.bft.Consortium;
-import org.junit.jupiter.api.TestInstance;
-import org.kingcobra.bft.ReplicaServer;
-import org.junit.jupiter.api.AfterAll;
-import org.kingcobra.cli.CommandRun;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.Statement;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Consent;
+import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Receipt;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.execution.BatchEntry;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.CoseReceipt;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.AuthorityProto;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.FreeHosts;
+import org.kingcobra.cli.StandardServices;
 
 /** One past for all tests: four parties trade, upgrade, replace two replicas, lose their disks, recover, and trade again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -127,7 +125,9 @@ class HistoryCommandIT {
             BiFunction<Book, Invocation, Long> add = (book, call) -> {
                 call.require(book.amount() > 0, Refusal.NOT_POSITIVE);
                 long before = accounts.get(book.account()).map(Account::balance).orElse(0L);
-                accounts.put(book.account(), new Account(before + book.amount(), call.party().orElse("") + suffix));
+                accounts.put(
+                        book.account(),
+                        new Account(before + book.amount(), call.party().orElse("") + suffix));
                 total.set(total.get() + book.amount() - fee);
                 call.publish(book.account(), new Booked(book.amount(), call.now()));
                 return total.get();
@@ -158,14 +158,24 @@ class HistoryCommandIT {
 
     private static Consortium cards(String era) throws IOException {
         List<String> hosts = Splitter.on(',').splitToList(FreeHosts.four());
-        return new Consortium(IntStream.range(0, 4)
-                .mapToObj(id -> PartyCard.sign(PARTIES.get(id), Identities.wellKnown(PARTIES.get(id)), replicaKey(era, id), Address.parse(hosts.get(id)), Instant.now()))
-                .toList(), 3);
+        return new Consortium(
+                IntStream.range(0, 4)
+                        .mapToObj(id -> PartyCard.sign(
+                                PARTIES.get(id),
+                                Identities.wellKnown(PARTIES.get(id)),
+                                replicaKey(era, id),
+                                Address.parse(hosts.get(id)),
+                                Instant.now()))
+                        .toList(),
+                3);
     }
 
     private void join(String era, int id, Mount books) {
         Optional.ofNullable(servers.remove(id)).ifPresent(ReplicaServer::crash);
-        ReplicaOptions options = ReplicaOptions.DEFAULT.withIdentity(replicaKey(era, id)).withData(folder.resolve(era + id + "/replica-" + id)).withHistory(folder.resolve("history-" + id));
+        ReplicaOptions options = ReplicaOptions.DEFAULT
+                .withIdentity(replicaKey(era, id))
+                .withData(folder.resolve(era + id + "/replica-" + id))
+                .withHistory(folder.resolve("history-" + id));
         servers.put(id, Replicas.join(config, id, options, IDS, books));
     }
 
@@ -188,7 +198,11 @@ class HistoryCommandIT {
 
     /** Replica 0 may lag, or may have to fill a hole. */
     private void stopAfter(long batch) {
-        Awaitility.await().atMost(WAIT).untilAsserted(() -> assertTrue(assertDoesNotThrow(() -> replay(config, Long.MAX_VALUE, BOOKS)).sequence() >= batch));
+        Awaitility.await()
+                .atMost(WAIT)
+                .untilAsserted(() -> assertTrue(assertDoesNotThrow(() -> replay(config, Long.MAX_VALUE, BOOKS))
+                                .sequence()
+                        >= batch));
         stop();
     }
 
@@ -202,17 +216,30 @@ class HistoryCommandIT {
     void livePast(@TempDir Path temporary) throws Exception {
         folder = temporary;
         GroupConfig.Rules usual = GroupConfig.Rules.forHeap(256L << 20);
-        GroupConfig.Rules rules = new GroupConfig.Rules(usual.window(), 16, usual.clientsMax(), usual.rememberedBytesMax(), usual.pageBytes(), usual.batchEnvelopesMax(), usual.envelopeBytesMax(), usual.storedMebibytesMax());
+        GroupConfig.Rules rules = new GroupConfig.Rules(
+                usual.window(),
+                16,
+                usual.clientsMax(),
+                usual.rememberedBytesMax(),
+                usual.pageBytes(),
+                usual.batchEnvelopesMax(),
+                usual.envelopeBytesMax(),
+                usual.storedMebibytesMax());
         config = cards("old").found(rules, StandardServices.withoutCoins(), folder);
         start("old", BOOKS.withVersions(1, 1));
-        List<GroupAuthority> parties = PARTIES.stream().limit(3).map(name -> new GroupAuthority(client(Identities.wellKnown(name)), WAIT)).toList();
+        List<GroupAuthority> parties = PARTIES.stream()
+                .limit(3)
+                .map(name -> new GroupAuthority(client(Identities.wellKnown(name)), WAIT))
+                .toList();
         parties.get(1).permit(CLERK.id());
         Client clerk = client(CLERK);
         trade(clerk, parties);
         start("old", BOOKS);
         for (int id : List.of(2, 3)) {
             ClientId key = replicaKey("next", id).id();
-            parties.subList(0, 2).forEach(party -> assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> party.replace(id, key, "")));
+            parties.subList(0, 2)
+                    .forEach(party -> assertThrows(
+                            GroupAuthority.MoreApprovalsNeededException.class, () -> party.replace(id, key, "")));
             parties.get(2).replace(id, key, "");
             config = config.withChain(parties.get(0).chain(config.chain()));
             join("next", id, BOOKS);
@@ -227,9 +254,12 @@ class HistoryCommandIT {
         stopAfter(save("dropped.cbor", clerk.receipt(book(5_000))).sequence());
 
         Backups.Rebuilt rebuilt = Backups.rebuild(folder.resolve("backup"), lost, cards("new"), rules, IDS, BOOKS);
-        List<Consent> consents = IntStream.range(0, 4).mapToObj(id -> rebuilt.consent(Identities.wellKnown(PARTIES.get(id)), replicaKey("new", id))).toList();
+        List<Consent> consents = IntStream.range(0, 4)
+                .mapToObj(id -> rebuilt.consent(Identities.wellKnown(PARTIES.get(id)), replicaKey("new", id)))
+                .toList();
         for (int id = 0; id < 4; id++) {
-            config = rebuilt.complete(consents, replicaKey("new", id).id(), Files.createDirectory(folder.resolve("new" + id)));
+            config = rebuilt.complete(
+                    consents, replicaKey("new", id).id(), Files.createDirectory(folder.resolve("new" + id)));
         }
         config.save(folder.resolve("group.yaml"));
         start("new", BOOKS);
@@ -241,18 +271,27 @@ class HistoryCommandIT {
 
     private void trade(Client clerk, List<GroupAuthority> parties) throws IOException {
         Terms terms = new Terms(LocalDate.of(2030, 12, 31), new BigDecimal("0.10"), List.of("a", "b\n"));
-        firstBatch = save("first.cbor", clerk.receipt(new Book("007", 100, Optional.of(terms)))).sequence();
+        firstBatch = save("first.cbor", clerk.receipt(new Book("007", 100, Optional.of(terms))))
+                .sequence();
         assertEquals(120, RequestIds.call(clerk, "order-1", book(20)));
         assertEquals(120, RequestIds.call(clerk, "order-1", book(20)));
         assertThrows(RefusedException.class, () -> clerk.call(book(-3)));
         save("total.cbor", clerk.receipt(new Total()));
-        assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> parties.get(0).proposeRequest(NamedRequest.payloadOf(new Grant(1_000))));
+        assertThrows(
+                GroupAuthority.MoreApprovalsNeededException.class,
+                () -> parties.get(0).proposeRequest(NamedRequest.payloadOf(new Grant(1_000))));
         Proposal grant = parties.get(1).proposals().get(0);
-        assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> parties.get(1).approve(grant));
+        assertThrows(
+                GroupAuthority.MoreApprovalsNeededException.class,
+                () -> parties.get(1).approve(grant));
         assertTrue(parties.get(2).approve(grant).isDone());
-        ByteString noKeys = HostCommand.newBuilder().setAuthority(AuthorityCommandProto.newBuilder().setAuthority(AuthorityProto.getDefaultInstance())).build().toByteString();
+        ByteString noKeys = HostCommand.newBuilder()
+                .setAuthority(AuthorityCommandProto.newBuilder().setAuthority(AuthorityProto.getDefaultInstance()))
+                .build()
+                .toByteString();
         assertFalse(clerk.execute(CoreCommands.TAG, noKeys).isDone());
-        assertFalse(clerk.execute(NamedRequest.TAG, new NamedRequest("x\nVALID: forged", ByteString.EMPTY).encode()).isDone());
+        assertFalse(clerk.execute(NamedRequest.TAG, new NamedRequest("x\nVALID: forged", ByteString.EMPTY).encode())
+                .isDone());
     }
 
     private String path(String name) {
@@ -260,15 +299,27 @@ class HistoryCommandIT {
     }
 
     private List<String> history(int status, String trusted, String... options) {
-        CommandRun run = CommandRun.of(Stream.concat(Stream.of("history", path("history-0"), "--config", path(trusted), "--service", Books.class.getName()), Stream.of(options)).toArray(String[]::new));
-        
+        CommandRun run = CommandRun.of(Stream.concat(
+                        Stream.of(
+                                "history",
+                                path("history-0"),
+                                "--config",
+                                path(trusted),
+                                "--service",
+                                Books.class.getName()),
+                        Stream.of(options))
+                .toArray(String[]::new));
+
         assertEquals(status, run.status(), run.toString());
         return run.lines();
     }
 
     /** The listed calls, without batch, time and key. */
     private List<String> calls(String... options) {
-        return history(ExitCode.OK, "group.yaml", options).stream().takeWhile(line -> !line.startsWith("VALID: executed")).map(line -> line.replaceFirst("^\\d+ \\S+Z (\\w+)/\\S+", "$1")).toList();
+        return history(ExitCode.OK, "group.yaml", options).stream()
+                .takeWhile(line -> !line.startsWith("VALID: executed"))
+                .map(line -> line.replaceFirst("^\\d+ \\S+Z (\\w+)/\\S+", "$1"))
+                .toList();
     }
 
     private ServiceHarness replay(GroupConfig trusted, long batch, Mount books) throws IOException {
@@ -294,7 +345,10 @@ class HistoryCommandIT {
     void filtersChooseByCallerTypeAndTime() {
         assertEquals(3, calls("--type", "Grant", "--since", "2020-01-01").size());
         assertEquals(1, calls("--type", "Grant", "--party", "cargo").size());
-        assertEquals(1, calls("--type", "Grant", "--type", "Close", "--key", CLERK.id().abbreviated()).size());
+        assertEquals(
+                1,
+                calls("--type", "Grant", "--type", "Close", "--key", CLERK.id().abbreviated())
+                        .size());
         assertEquals(List.of(), calls("--before", "2020-01-01T00:00:00Z"));
         assertEquals(List.of(), calls("--since", "2999-01-01"));
         assertEquals(List.of(), history(ExitCode.USAGE, "group.yaml", "--key", "nobody"));
@@ -334,51 +388,94 @@ class HistoryCommandIT {
 
     @Test
     void theHistoryConfirmsReceiptsOfRetiredKeysAndOfAPredecessor() {
-        assertEquals(ExitCode.UNPROVEN, CommandRun.of("verify", path("first.cbor"), "--config", path("lost.yaml")).status());
+        assertEquals(
+                ExitCode.UNPROVEN,
+                CommandRun.of("verify", path("first.cbor"), "--config", path("lost.yaml"))
+                        .status());
         for (String trusted : List.of("lost.yaml", "group.yaml")) {
-            assertTrue(history(ExitCode.OK, trusted, "--receipt", path("first.cbor")).get(1).startsWith("CONFIRMED: batch " + firstBatch));
+            assertTrue(history(ExitCode.OK, trusted, "--receipt", path("first.cbor"))
+                    .get(1)
+                    .startsWith("CONFIRMED: batch " + firstBatch));
         }
-        assertTrue(history(ExitCode.FOUND_WRONG, "group.yaml", "--receipt", path("dropped.cbor")).get(0).contains("no such request"));
-        assertTrue(history(ExitCode.UNPROVEN, "group.yaml", "--receipt", path("last.cbor"), "--to-batch", "1").get(0).contains("ends earlier"));
+        assertTrue(history(ExitCode.FOUND_WRONG, "group.yaml", "--receipt", path("dropped.cbor"))
+                .get(0)
+                .contains("no such request"));
+        assertTrue(history(ExitCode.UNPROVEN, "group.yaml", "--receipt", path("last.cbor"), "--to-batch", "1")
+                .get(0)
+                .contains("ends earlier"));
     }
 
     @Test
     void aFalseAnswerThatAllRetiredKeysHaveSignedIsRefused() throws IOException {
-        ProofFile real = ProofFile.decode(ByteString.copyFrom(Files.readAllBytes(folder.resolve("first.cbor")))).toOptional().orElseThrow();
+        ProofFile real = ProofFile.decode(ByteString.copyFrom(Files.readAllBytes(folder.resolve("first.cbor"))))
+                .toOptional()
+                .orElseThrow();
         BatchEntry entry = BatchEntry.decode(real.parts().get(1));
         Leaf.Builder leaf = Leaf.parseFrom(entry.leaf()).toBuilder();
-        leaf.getReplyBuilder().getResultsBuilder(0).setResult(RecordCodec.of(Long.class).encode(999L));
-        List<Execution.Answer> answers = List.of(new Execution.Answer(Optional.empty(), Optional.empty(), leaf.build().toByteString(), entry.request(), entry.agreedTimeMicros()));
-        Execution batch = new Execution(firstBatch, Digest.ZERO, answers, Execution.tree(real.group(), firstBatch, answers));
+        leaf.getReplyBuilder()
+                .getResultsBuilder(0)
+                .setResult(RecordCodec.of(Long.class).encode(999L));
+        List<Execution.Answer> answers = List.of(new Execution.Answer(
+                Optional.empty(),
+                Optional.empty(),
+                leaf.build().toByteString(),
+                entry.request(),
+                entry.agreedTimeMicros()));
+        Execution batch =
+                new Execution(firstBatch, Digest.ZERO, answers, Execution.tree(real.group(), firstBatch, answers));
         List<CoseReceipt> signatures = new ArrayList<>();
         for (int id = 0; id < 4; id++) {
             ByteString attestation = SignedReplies.attestation(lost.genesis(), id, batch);
-            SignedReply reply = SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(replicaKey("old", id), attestation));
+            SignedReply reply =
+                    SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(replicaKey("old", id), attestation));
             signatures.add(CoseReceipt.of(replicaKey("old", id).id(), SignedReplies.attestationOf(reply), reply));
             entry = SignedReplies.entry(SignedReplies.attestationOf(reply), reply);
         }
-        Files.write(folder.resolve("forged.cbor"), ProofFile.of(real.kind(), lost.chain(), CoseReceipt.fileParts(real.parts().get(0), entry, signatures)).encode().toByteArray());
-        assertTrue(history(ExitCode.FOUND_WRONG, "group.yaml", "--receipt", path("forged.cbor")).get(1).contains("no such request and answer"));
+        Files.write(
+                folder.resolve("forged.cbor"),
+                ProofFile.of(
+                                real.kind(),
+                                lost.chain(),
+                                CoseReceipt.fileParts(real.parts().get(0), entry, signatures))
+                        .encode()
+                        .toByteArray());
+        assertTrue(history(ExitCode.FOUND_WRONG, "group.yaml", "--receipt", path("forged.cbor"))
+                .get(1)
+                .contains("no such request and answer"));
     }
 
     @Test
     void aShortHistoryIsNotTakenForAWholeOne() throws IOException {
-        assertTrue(history(ExitCode.FOUND_WRONG, "group.yaml", "--to-batch", "999999999", "--tables", path("none")).get(0).contains("proven only up to"));
+        assertTrue(history(ExitCode.FOUND_WRONG, "group.yaml", "--to-batch", "999999999", "--tables", path("none"))
+                .get(0)
+                .contains("proven only up to"));
         assertFalse(Files.exists(folder.resolve("none")));
-        Backups.Rebuilt unstarted = Backups.rebuild(folder.resolve("backup"), lost, cards("other"), lost.rules(), IDS, BOOKS);
-        unstarted.complete(IntStream.range(0, 4).mapToObj(id -> unstarted.consent(Identities.wellKnown(PARTIES.get(id)), replicaKey("other", id))).toList(),
-                replicaKey("other", 0).id(), Files.createDirectory(folder.resolve("other")));
-        assertTrue(history(ExitCode.UNPROVEN, "other/group.yaml", "--type", "None").get(0).contains("hold no batch of group"));
+        Backups.Rebuilt unstarted =
+                Backups.rebuild(folder.resolve("backup"), lost, cards("other"), lost.rules(), IDS, BOOKS);
+        unstarted.complete(
+                IntStream.range(0, 4)
+                        .mapToObj(
+                                id -> unstarted.consent(Identities.wellKnown(PARTIES.get(id)), replicaKey("other", id)))
+                        .toList(),
+                replicaKey("other", 0).id(),
+                Files.createDirectory(folder.resolve("other")));
+        assertTrue(history(ExitCode.UNPROVEN, "other/group.yaml", "--type", "None")
+                .get(0)
+                .contains("hold no batch of group"));
     }
 
     private void assertUnfit(String expected, GroupConfig trusted, Mount books) {
-        String message = String.valueOf(assertThrows(IOException.class, () -> replay(trusted, Long.MAX_VALUE, books)).getMessage());
+        String message = String.valueOf(assertThrows(IOException.class, () -> replay(trusted, Long.MAX_VALUE, books))
+                .getMessage());
         assertTrue(message.contains(expected), message);
     }
 
     @Test
     void otherCodeIsNoticedByItsAnswersOrItsState() {
-        assertUnfit("in batch " + firstBatch + " the given services answer", config, Services.mount(service -> new Books(service, 1, "")));
+        assertUnfit(
+                "in batch " + firstBatch + " the given services answer",
+                config,
+                Services.mount(service -> new Books(service, 1, "")));
         Mount otherState = Services.mount(service -> new Books(service, 0, "!"));
         assertUnfit("another state than the group has signed", lost, otherState);
         assertUnfit("another state than the recovery", config, otherState);
@@ -396,6 +493,8 @@ class HistoryCommandIT {
         assertEquals(before + 3_600_000_000L, harness.agreedTimeMicros());
         harness.switchTo(BOOKS.tag(), 2);
         assertEquals(101, harness.restoredCopy().impersonate(CLERK.id()).call(new Close()));
-        assertEquals(total + 1, replay(config, Long.MAX_VALUE, BOOKS).impersonate(CLERK.id()).call(book(1)));
+        assertEquals(
+                total + 1,
+                replay(config, Long.MAX_VALUE, BOOKS).impersonate(CLERK.id()).call(book(1)));
     }
 }

@@ -137,8 +137,9 @@ final class SimGroup {
             action.run();
         } catch (ArchiveException lost) {
             if (replica == replicas.get(replicaId) && replica.stopForRestart()) {
-                reboot(replicaId); } else if (!replica.isCrashed()) { // The rest of a step goes on after a crash, and may miss unsynced pages.
-stop(replicaId, replica, lost.toString());
+                reboot(replicaId);
+            } else if (!replica.isCrashed()) { // The rest of a step goes on after a crash, and may miss unsynced pages.
+                stop(replicaId, replica, lost.toString());
             }
         } catch (BrokenInvariantError bug) {
             stop(replicaId, replica, String.valueOf(bug.getMessage()));

@@ -257,7 +257,8 @@ public final class CoreModel {
             }
             case AUTHORITY -> {
                 ByteString own = step.sender().key();
-                boolean leaves = members.newest().parties().isEmpty() && !command.getAuthority().getKeysList().contains(own);
+                boolean leaves = members.newest().parties().isEmpty()
+                        && !command.getAuthority().getKeysList().contains(own);
                 yield both(members.transfer(command.getAuthority()), leaves, authority.permit(own));
             }
             case CLIENT_POLICY -> authority.serve(command.getClientPolicy(), tag -> version(tag) > 0);

@@ -34,7 +34,7 @@ final class ModelAuthority {
     private final Set<ClientId> revoked = new TreeSet<>();
     private final int keysPerPartyMax;
     private final List<String> admissions = new ArrayList<>();
-private long lastProposal;
+    private long lastProposal;
 
     ModelAuthority(ModelMembers members, int keysPerPartyMax) {
         this.keysPerPartyMax = keysPerPartyMax;
@@ -66,10 +66,9 @@ private long lastProposal;
                             && !members.wasReplica(client)
                             && !members.wasOfTheAuthority(client),
                     CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
-            require(
-                    Collections.frequency(admissions, party) < keysPerPartyMax,
-                    CoreRefusal.PERMIT_BEYOND_THE_QUOTA);
-            owners.put(client, party); admissions.add(party);
+            require(Collections.frequency(admissions, party) < keysPerPartyMax, CoreRefusal.PERMIT_BEYOND_THE_QUOTA);
+            owners.put(client, party);
+            admissions.add(party);
         }
         if (!party.equals(owners.get(client))) {
             return false;
@@ -156,7 +155,12 @@ private long lastProposal;
 
     Runnable revoke(ByteString key) {
         require(key.size() == ClientId.BYTES, CoreRefusal.PERMIT_WITHOUT_A_KEY);
-        if (owners.containsKey(new ClientId(key))) { return () -> { owners.put(new ClientId(key), ""); listed.remove(new ClientId(key)); }; }
+        if (owners.containsKey(new ClientId(key))) {
+            return () -> {
+                owners.put(new ClientId(key), "");
+                listed.remove(new ClientId(key));
+            };
+        }
         require(listed.contains(new ClientId(key)), CoreRefusal.REVOKED_CLIENT_IS_NOT_LISTED);
         return () -> listed.remove(new ClientId(key));
     }

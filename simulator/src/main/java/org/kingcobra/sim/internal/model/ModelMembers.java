@@ -269,7 +269,10 @@ final class ModelMembers {
         SortedMap<ClientId, String> parties = new TreeMap<>();
         List<String> names = successor.getPartiesList();
         require(
-                names.isEmpty() || (2 * successor.getThreshold() > names.size() && names.size() == holders.size() && new TreeSet<>(names).size() == names.size()),
+                names.isEmpty()
+                        || (2 * successor.getThreshold() > names.size()
+                                && names.size() == holders.size()
+                                && new TreeSet<>(names).size() == names.size()),
                 CoreRefusal.AUTHORITY_MALFORMED);
         names.forEach(name -> parties.put(holders.get(parties.size()), name));
         require(holders.stream().noneMatch(this::wasReplica), CoreRefusal.AUTHORITY_WITH_A_REPLICAS_KEY);
