@@ -67,7 +67,7 @@ public final class HistoryReplay {
      * @param executor verifies no signatures of envelopes
      * @param group the trusted one, or the predecessor in which the replay has ended
      * @param shortfall why the history must be longer than what the files prove
-     * @param notes about each recovery on the way
+     * @param notes about each recovery on the way, or a history that only the folder names
      */
     public record Result(BatchExecutor executor, GroupConfig group, Optional<String> shortfall, List<String> notes) {}
 
@@ -158,6 +158,9 @@ public final class HistoryReplay {
         BatchExecutor executor = executorOf(span.group().withHistory(span.history()), mounts);
         executeSpan(span, executor);
         List<String> notes = new ArrayList<>();
+        if (spans.size() == 1 && span.group().history().isEmpty()) {
+            notes.add("The group.yaml names no history, so these files may be of another first start with the same keys: check that kingcobra status prints 'history: " + span.history() + "', and add that line.");
+        }
         for (HistoryProof.Span next : spans.subList(1, spans.size())) {
             notes.add("Group " + next.group().genesis().groupId().abbreviated() + " was recovered from batch " + executor.sequence()
                     + " of group " + span.group().genesis().groupId().abbreviated() + "."

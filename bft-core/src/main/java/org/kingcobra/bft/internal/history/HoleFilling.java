@@ -23,6 +23,9 @@ final class HoleFilling {
     /** The pause for a peer that was silent, or sent other batches. */
     static final long PENALTY_MICROS = 60_000_000;
 
+    /** Each response becomes a file for ever. So a peer that sends less than this, and leaves the hole open, must pause too. */
+    private static final int LITTLE_BYTES = 64 << 10;
+
     private final Map<Integer, Long> pausedUntilMicros = new TreeMap<>();
     private final Supplier<Membership> signers;
     private int lastAsked = -1;
@@ -49,7 +52,11 @@ final class HoleFilling {
     Optional<Stretch> onResponse(int peer, StretchIndex.Hole hole, ByteString response, long nowMicros) {
         Stretch sent = StretchCodec.decode(response, 0);
         if (!sent.steps().isEmpty() && sent.end().equals(hole.end()) && fitsOneFile(sent) && hasTrueDecisions(sent)) {
-            return Optional.of(sent.between(hole.after(), hole.end().sequence()));
+            Stretch wanted = sent.between(hole.after(), hole.end().sequence());
+            if (wanted.start().sequence() > hole.after() && wanted.steps().stream().mapToLong(step -> step.batch().bytes()).sum() < LITTLE_BYTES) {
+                pausedUntilMicros.put(peer, nowMicros + RETRY_MICROS);
+            }
+            return Optional.of(wanted);
         }
         pausedUntilMicros.put(peer, nowMicros + (response.isEmpty() ? RETRY_MICROS : PENALTY_MICROS));
         return Optional.empty();

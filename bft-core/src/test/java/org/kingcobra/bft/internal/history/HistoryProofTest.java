@@ -5,6 +5,9 @@ import java.nio.file.Files;
 import org.kingcobra.bft.internal.message.Batch;
 import java.nio.file.Path;
 import java.util.List;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.model.Digest;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
@@ -87,6 +90,16 @@ class HistoryProofTest {
     void aTrueCertificateDoesNotCoverAnotherManifest() throws IOException {
         HistoryCheckpointProto swapped = MadeHistory.checkpoint(FORGED.end()).toBuilder().setCertificate(MadeHistory.checkpoint(TRUE.end()).getCertificate()).build();
         assertEquals(0, proven(StretchCodec.compact(FORGED).concat(StretchCodec.entry(swapped))).sequence());
+    }
+
+    @Test
+    void theDecisionOfTheFoundingIsNoHistory() throws IOException {
+        Batch tokens = Batch.of(List.of(ByteString.copyFromUtf8("boot tokens")));
+        Stretch.Step step = new Stretch.Step(tokens, Digest.ZERO, Optional.of(MadeHistory.certificate(Membership.FOUNDING, SignedKind.ACCEPT, 1, tokens.digest())), TRUE.start().next(tokens, Digest.ZERO));
+        HistoryFolder folder = HistoryFolder.in(temporary, MadeHistory.ID, Membership.FOUNDING);
+        Files.createDirectory(folder.path());
+        folder.write(folder.newFile(TRUE.start()), withDecisions(new Stretch(TRUE.start(), List.of(step), Optional.empty(), false)));
+        assertThrows(HistoryException.class, () -> new HistoryProof(List.of(temporary), MadeHistory.FOUNDED, new HistoryReplay.Listener() {}).upTo(1));
     }
 
     @Test

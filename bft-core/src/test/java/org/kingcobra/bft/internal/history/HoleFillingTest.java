@@ -38,6 +38,13 @@ class HoleFillingTest {
     }
 
     @Test
+    void aPeerCannotSplitAHoleIntoTinyFilesAtFullSpeed() {
+        assertEquals(Optional.of(TRUE.between(9, 10)), filling.onResponse(1, HOLE, MadeHistory.withDecisions(TRUE.between(9, 10)), 0));
+        assertEquals(Optional.empty(), filling.nextPeer(List.of(1), 0));
+        assertEquals(Optional.of(1), filling.nextPeer(List.of(1), HoleFilling.RETRY_MICROS));
+    }
+
+    @Test
     void theBatchesOfADivergedReplicaAreFetchedAgain() {
         StretchIndex<Stretch> index = new StretchIndex<>(file -> file);
         for (Stretch own : List.of(MadeHistory.batches("bank D").between(0, 8), TRUE.between(20, 30))) {

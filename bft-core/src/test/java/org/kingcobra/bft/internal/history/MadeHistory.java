@@ -67,8 +67,12 @@ final class MadeHistory {
     }
 
     private static Certificate certificate(SignedKind kind, long sequence, Digest digest) {
+        return certificate(ID, kind, sequence, digest);
+    }
+
+    static Certificate certificate(Digest history, SignedKind kind, long sequence, Digest digest) {
         int configuration = sequence <= 10 ? RETIRED : CURRENT;
-        Membership signers = Membership.first(TODAY.chain(), Ed25519.fastest()).numbered(Membership.idAfter(0, configuration));
+        Membership signers = Membership.first(TODAY.chain(), Ed25519.fastest()).inHistory(history).numbered(Membership.idAfter(0, configuration));
         return Certificate.of(IntStream.range(0, 3).mapToObj(replica -> signers.sign(replica, key(configuration, replica), kind, signers.slot(0, sequence), digest)).toList());
     }
 

@@ -4,6 +4,7 @@ import java.util.HexFormat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.kingcobra.bft.Reply;
 import java.util.Set;
+import org.kingcobra.bft.model.ClientId;
 import java.util.List;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import com.google.protobuf.ByteString;
@@ -45,12 +46,15 @@ record AuditedCall(long batch, HistoryReplay.Call signed, Kind kind, RequestedOp
         Set<List<Object>> finalIds = new HashSet<>();
         List<AuditedCall> all = new ArrayList<>();
         for (HistoryReplay.Call call : calls) {
-            Optional<ExecuteOnce> once = call.request().service() == NamedRequest.TAG ? NamedRequest.decode(call.request().payload(), ExecuteOnce.class) : Optional.empty();
+            AuditedCall outer = new AuditedCall(batch, call, Kind.COMMAND, call.request(), call.reply(), Optional.empty(), false, 0).unwrapped();
+            ClientId owner = outer.kind() == Kind.AUTHORITY ? ClientId.AUTHORITY : call.caller().client();
+            Optional<ExecuteOnce> once = outer.request().service() == NamedRequest.TAG ? NamedRequest.decode(outer.request().payload(), ExecuteOnce.class) : Optional.empty();
             Optional<Outcome> outcome = once.filter(unused -> call.reply().isDone()).flatMap(unused -> RecordCodec.of(Outcome.class).tryDecode(call.reply().result()));
             boolean isRepeat = outcome.isPresent() && outcome.get().isFinal()
-                    && (outcome.get().sequence() != batch || !finalIds.add(List.of(call.caller().client(), once.orElseThrow().id())));
-            RequestedOperation request = once.map(inner -> new RequestedOperation(inner.service(), inner.payload())).orElse(call.request());
-            all.add(new AuditedCall(batch, call, Kind.COMMAND, request, outcome.map(Outcome::reply).orElse(call.reply()), once.map(ExecuteOnce::id), isRepeat, 0).unwrapped());
+                    && (outcome.get().sequence() != batch || !finalIds.add(List.of(owner, once.orElseThrow().id())));
+            RequestedOperation request = once.map(inner -> new RequestedOperation(inner.service(), inner.payload())).orElse(outer.request());
+            Reply reply = outcome.map(Outcome::reply).orElse(call.reply());
+            all.add(new AuditedCall(batch, call, reply.is(CoreStatus.APPROVAL_RECORDED) ? Kind.AUTHORITY : outer.kind(), request, reply, once.map(ExecuteOnce::id), isRepeat, outer.proposal()));
         }
         return all;
     }
@@ -66,7 +70,7 @@ record AuditedCall(long batch, HistoryReplay.Call signed, Kind kind, RequestedOp
         } else if (request.service() == CoreCommands.TAG) {
             return as(Kind.CORE, request, 0);
         }
-        return reply.is(CoreStatus.APPROVAL_RECORDED) ? as(Kind.AUTHORITY, request, 0) : this;
+        return this;
     }
 
     private AuditedCall as(Kind other, RequestedOperation inner, long approved) {

@@ -47,7 +47,7 @@ final class CallDecoder {
         String text() {
             Requester caller = call.signed().caller();
             return call.batch() + " " + TIME.format(call.time()) + " " + caller.party().map(party -> party + "/").orElse("") + caller.client().abbreviated()
-                    + " " + (NAME.matchesAllOf(type) && !type.isEmpty() ? type : quoted(type)) + " " + request + " -> " + call.reply().statusName()
+                    + " " + word(type) + " " + request + " -> " + word(call.reply().statusName())
                     + (answer.equals(NULL) ? "" : " " + answer)
                     + call.requestId().map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + quoted(id) + ")").orElse("")
                     + (call.proposal() == 0 ? "" : " (approves proposal " + call.proposal() + ")");
@@ -125,6 +125,10 @@ final class CallDecoder {
             return NULL;
         }
         return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8()) ? SafeText.json(bytes) : JsonDecoder.undecoded(bytes);
+    }
+
+    private static String word(String text) {
+        return NAME.matchesAllOf(text) && !text.isEmpty() ? text : quoted(text);
     }
 
     static String quoted(String text) {

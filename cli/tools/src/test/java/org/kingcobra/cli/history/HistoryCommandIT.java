@@ -371,6 +371,12 @@ class HistoryCommandIT {
         assertTrue(history(ExitCode.UNPROVEN, "other/group.yaml", "--type", "None").get(0).contains("hold no batch of group"));
     }
 
+    @Test
+    void aHistoryThatOnlyTheFolderHasChosenIsNamed() {
+        String id = config.succession().orElseThrow().predecessor().history().orElseThrow().toString();
+        assertTrue(history(ExitCode.OK, "lost.yaml", "--to-batch", "1").stream().anyMatch(line -> line.contains("names no history") && line.contains(id)));
+    }
+
     private void assertUnfit(String expected, GroupConfig trusted, Mount books) {
         String message = String.valueOf(assertThrows(IOException.class, () -> replay(trusted, Long.MAX_VALUE, books)).getMessage());
         assertTrue(message.contains(expected), message);
