@@ -1,6 +1,20 @@
 package org.kingcobra.bft.internal.history;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import org.junit.jupiter.api.Test;
+import java.nio.file.Files;
+import org.kingcobra.bft.internal.message.Batch;
+import java.nio.file.Path;
+import java.util.List;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.model.Digest;
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import java.io.IOException;
+import java.util.Optional;
+import org.kingcobra.bft.GroupConfig;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -108,6 +122,16 @@ class HistoryProofTest {
                 0,
                 proven(StretchCodec.compact(FORGED).concat(StretchCodec.entry(swapped)))
                         .sequence());
+    }
+
+    @Test
+    void theDecisionOfTheFoundingIsNoHistory() throws IOException {
+        Batch tokens = Batch.of(List.of(ByteString.copyFromUtf8("boot tokens")));
+        Stretch.Step step = new Stretch.Step(tokens, Digest.ZERO, Optional.of(MadeHistory.certificate(Membership.FOUNDING, SignedKind.ACCEPT, 1, tokens.digest())), TRUE.start().next(tokens, Digest.ZERO));
+        HistoryFolder folder = HistoryFolder.in(temporary, MadeHistory.ID, Membership.FOUNDING);
+        Files.createDirectory(folder.path());
+        folder.write(folder.newFile(TRUE.start()), withDecisions(new Stretch(TRUE.start(), List.of(step), Optional.empty(), false)));
+        assertThrows(HistoryException.class, () -> new HistoryProof(List.of(temporary), MadeHistory.FOUNDED, new HistoryReplay.Listener() {}).upTo(1));
     }
 
     @Test

@@ -464,6 +464,12 @@ class HistoryCommandIT {
                 .contains("hold no batch of group"));
     }
 
+    @Test
+    void aHistoryThatOnlyTheFolderHasChosenIsNamed() {
+        String id = config.succession().orElseThrow().predecessor().history().orElseThrow().toString();
+        assertTrue(history(ExitCode.OK, "lost.yaml", "--to-batch", "1").stream().anyMatch(line -> line.contains("names no history") && line.contains(id)));
+    }
+
     private void assertUnfit(String expected, GroupConfig trusted, Mount books) {
         String message = String.valueOf(assertThrows(IOException.class, () -> replay(trusted, Long.MAX_VALUE, books))
                 .getMessage());
