@@ -3,7 +3,6 @@ package org.kingcobra.bft.admin;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +91,7 @@ public final class GroupAuthority {
         List<Proposal> page;
         do {
             ByteString query = AuthorityCommands.proposalsAfter(
-                    all.isEmpty() ? 0 : Iterables.getLast(all).number());
+                    all.isEmpty() ? 0 : all.get(all.size() - 1).number());
             page = decode(RecordCodec.of(Proposal.Listing.class), client.read(AuthorityCommands.TAG, query))
                     .proposals();
         } while (all.addAll(page));

@@ -6,7 +6,6 @@ import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +116,8 @@ public final class Configuration {
     static Configuration of(Genesis genesis) {
         TreeMap<Integer, Member> members = new TreeMap<>();
         for (ClientId key : genesis.replicas()) {
-            String party = Iterables.get(genesis.charter().operators(), members.size(), "");
+            List<String> operators = genesis.charter().operators();
+            String party = operators.isEmpty() ? "" : operators.get(members.size());
             members.put(members.size(), new Member(key, "", /* votes= */ true, /* isStandby= */ false, party));
         }
         genesis.standbys().forEach(key -> members.put(members.size(), Member.standby(key, "")));

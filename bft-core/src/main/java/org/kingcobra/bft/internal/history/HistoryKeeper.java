@@ -129,7 +129,7 @@ public final class HistoryKeeper implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             warn("cannot complete or compact its history (" + e + "): check the disk");
         }
     }

@@ -94,9 +94,12 @@ final class HistoryProof {
         for (Path parent : parents) {
             folders.addAll(HistoryFolder.allIn(parent, id));
         }
-        folders.removeIf(folder -> folder.history().equals(Membership.FOUNDING)); // Its decision is about no real batch.
-        group.history().ifPresent(only -> folders.removeIf(folder -> !folder.history().equals(only)));
-        List<Digest> histories = folders.stream().map(HistoryFolder::history).distinct().toList();
+        folders.removeIf(
+                folder -> folder.history().equals(Membership.FOUNDING)); // Its decision is about no real batch.
+        group.history()
+                .ifPresent(only -> folders.removeIf(folder -> !folder.history().equals(only)));
+        List<Digest> histories =
+                folders.stream().map(HistoryFolder::history).distinct().toList();
         if (histories.isEmpty() && group.succession().isEmpty()) {
             throw new HistoryException("the history of group " + id.abbreviated()
                     + " is missing, from batch 1 on: name the folder that one of its replicas got with --history");

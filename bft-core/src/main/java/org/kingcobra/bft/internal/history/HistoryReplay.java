@@ -166,7 +166,9 @@ public final class HistoryReplay {
         executeSpan(span, executor);
         List<String> notes = new ArrayList<>();
         if (spans.size() == 1 && span.group().history().isEmpty()) {
-            notes.add("The group.yaml names no history, so these files may be of another first start with the same keys: check that kingcobra status prints 'history: " + span.history() + "', and add that line.");
+            notes.add(
+                    "The group.yaml names no history, so these files may be of another first start with the same keys: check that kingcobra status prints 'history: "
+                            + span.history() + "', and add that line.");
         }
         for (HistoryProof.Span next : spans.subList(1, spans.size())) {
             notes.add("Group " + next.group().genesis().groupId().abbreviated() + " was recovered from batch "

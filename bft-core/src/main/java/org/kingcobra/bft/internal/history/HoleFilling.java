@@ -55,7 +55,11 @@ final class HoleFilling {
         Stretch sent = StretchCodec.decode(response, 0);
         if (!sent.steps().isEmpty() && sent.end().equals(hole.end()) && fitsOneFile(sent) && hasTrueDecisions(sent)) {
             Stretch wanted = sent.between(hole.after(), hole.end().sequence());
-            if (wanted.start().sequence() > hole.after() && wanted.steps().stream().mapToLong(step -> step.batch().bytes()).sum() < LITTLE_BYTES) {
+            if (wanted.start().sequence() > hole.after()
+                    && wanted.steps().stream()
+                                    .mapToLong(step -> step.batch().bytes())
+                                    .sum()
+                            < LITTLE_BYTES) {
                 pausedUntilMicros.put(peer, nowMicros + RETRY_MICROS);
             }
             return Optional.of(wanted);

@@ -1,20 +1,5 @@
 package org.kingcobra.bft.internal.history;
 
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import org.kingcobra.bft.internal.message.Batch;
-import java.nio.file.Path;
-import java.util.List;
-import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.model.Digest;
-import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
-import java.io.IOException;
-import java.util.Optional;
-import org.kingcobra.bft.GroupConfig;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.model.Digest;
 
 class HistoryProofTest {
     private static final Stretch TRUE = MadeHistory.batches("bank C");
@@ -127,11 +115,20 @@ class HistoryProofTest {
     @Test
     void theDecisionOfTheFoundingIsNoHistory() throws IOException {
         Batch tokens = Batch.of(List.of(ByteString.copyFromUtf8("boot tokens")));
-        Stretch.Step step = new Stretch.Step(tokens, Digest.ZERO, Optional.of(MadeHistory.certificate(Membership.FOUNDING, SignedKind.ACCEPT, 1, tokens.digest())), TRUE.start().next(tokens, Digest.ZERO));
+        Stretch.Step step = new Stretch.Step(
+                tokens,
+                Digest.ZERO,
+                Optional.of(MadeHistory.certificate(Membership.FOUNDING, SignedKind.ACCEPT, 1, tokens.digest())),
+                TRUE.start().next(tokens, Digest.ZERO));
         HistoryFolder folder = HistoryFolder.in(temporary, MadeHistory.ID, Membership.FOUNDING);
         Files.createDirectory(folder.path());
-        folder.write(folder.newFile(TRUE.start()), withDecisions(new Stretch(TRUE.start(), List.of(step), Optional.empty(), false)));
-        assertThrows(HistoryException.class, () -> new HistoryProof(List.of(temporary), MadeHistory.FOUNDED, new HistoryReplay.Listener() {}).upTo(1));
+        folder.write(
+                folder.newFile(TRUE.start()),
+                withDecisions(new Stretch(TRUE.start(), List.of(step), Optional.empty(), false)));
+        assertThrows(
+                HistoryException.class,
+                () -> new HistoryProof(List.of(temporary), MadeHistory.FOUNDED, new HistoryReplay.Listener() {})
+                        .upTo(1));
     }
 
     @Test

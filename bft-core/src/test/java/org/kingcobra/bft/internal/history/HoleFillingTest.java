@@ -48,7 +48,9 @@ class HoleFillingTest {
 
     @Test
     void aPeerCannotSplitAHoleIntoTinyFilesAtFullSpeed() {
-        assertEquals(Optional.of(TRUE.between(9, 10)), filling.onResponse(1, HOLE, MadeHistory.withDecisions(TRUE.between(9, 10)), 0));
+        assertEquals(
+                Optional.of(TRUE.between(9, 10)),
+                filling.onResponse(1, HOLE, MadeHistory.withDecisions(TRUE.between(9, 10)), 0));
         assertEquals(Optional.empty(), filling.nextPeer(List.of(1), 0));
         assertEquals(Optional.of(1), filling.nextPeer(List.of(1), HoleFilling.RETRY_MICROS));
     }

@@ -83,8 +83,13 @@ final class MadeHistory {
 
     static Certificate certificate(Digest history, SignedKind kind, long sequence, Digest digest) {
         int configuration = sequence <= 10 ? RETIRED : CURRENT;
-        Membership signers = Membership.first(TODAY.chain(), Ed25519.fastest()).inHistory(history).numbered(Membership.idAfter(0, configuration));
-        return Certificate.of(IntStream.range(0, 3).mapToObj(replica -> signers.sign(replica, key(configuration, replica), kind, signers.slot(0, sequence), digest)).toList());
+        Membership signers = Membership.first(TODAY.chain(), Ed25519.fastest())
+                .inHistory(history)
+                .numbered(Membership.idAfter(0, configuration));
+        return Certificate.of(IntStream.range(0, 3)
+                .mapToObj(replica ->
+                        signers.sign(replica, key(configuration, replica), kind, signers.slot(0, sequence), digest))
+                .toList());
     }
 
     /** Thirty decided batches. The retired keys sign the first ten, and batch 5 holds this text. Even batches are clock readings. */

@@ -103,9 +103,10 @@ class KeptHistoryIT {
                                     .size()
                             == lines.size());
         }
-        group.crash(0);
+        group.crash(3, 2, 1, 0); // The others must not outrun a slow restart.
         Files.write(Iterables.getLast(files(0)), new byte[] {0, 0, 1}, StandardOpenOption.APPEND);
         join(0);
+        group.start(1, 2, 3);
         awaitWhole(0);
 
         group.wipe(3);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class PartyRulesTest {
 
     private Proposal proposeErasure() {
         assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("b").call(new Erase("a")));
-        return Iterables.getLast(party("c").proposals());
+        return Lists.reverse(party("c").proposals()).get(0);
     }
 
     @Test

@@ -1,12 +1,5 @@
 package org.kingcobra.cli.history;
 
-import java.util.HexFormat;
-import com.google.protobuf.InvalidProtocolBufferException;
-import org.kingcobra.bft.Reply;
-import java.util.Set;
-import org.kingcobra.bft.model.ClientId;
-import java.util.List;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Instant;
@@ -28,6 +21,7 @@ import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
@@ -59,15 +53,34 @@ record AuditedCall(
         Set<List<Object>> finalIds = new HashSet<>();
         List<AuditedCall> all = new ArrayList<>();
         for (HistoryReplay.Call call : calls) {
-            AuditedCall outer = new AuditedCall(batch, call, Kind.COMMAND, call.request(), call.reply(), Optional.empty(), false, 0).unwrapped();
-            ClientId owner = outer.kind() == Kind.AUTHORITY ? ClientId.AUTHORITY : call.caller().client();
-            Optional<ExecuteOnce> once = outer.request().service() == NamedRequest.TAG ? NamedRequest.decode(outer.request().payload(), ExecuteOnce.class) : Optional.empty();
-            Optional<Outcome> outcome = once.filter(unused -> call.reply().isDone()).flatMap(unused -> RecordCodec.of(Outcome.class).tryDecode(call.reply().result()));
-            boolean isRepeat = outcome.isPresent() && outcome.get().isFinal()
-                    && (outcome.get().sequence() != batch || !finalIds.add(List.of(owner, once.orElseThrow().id())));
-            RequestedOperation request = once.map(inner -> new RequestedOperation(inner.service(), inner.payload())).orElse(outer.request());
+            AuditedCall outer = new AuditedCall(
+                            batch, call, Kind.COMMAND, call.request(), call.reply(), Optional.empty(), false, 0)
+                    .unwrapped();
+            ClientId owner = outer.kind() == Kind.AUTHORITY
+                    ? ClientId.AUTHORITY
+                    : call.caller().client();
+            Optional<ExecuteOnce> once = outer.request().service() == NamedRequest.TAG
+                    ? NamedRequest.decode(outer.request().payload(), ExecuteOnce.class)
+                    : Optional.empty();
+            Optional<Outcome> outcome = once.filter(unused -> call.reply().isDone())
+                    .flatMap(unused ->
+                            RecordCodec.of(Outcome.class).tryDecode(call.reply().result()));
+            boolean isRepeat = outcome.isPresent()
+                    && outcome.get().isFinal()
+                    && (outcome.get().sequence() != batch
+                            || !finalIds.add(List.of(owner, once.orElseThrow().id())));
+            RequestedOperation request = once.map(inner -> new RequestedOperation(inner.service(), inner.payload()))
+                    .orElse(outer.request());
             Reply reply = outcome.map(Outcome::reply).orElse(call.reply());
-            all.add(new AuditedCall(batch, call, reply.is(CoreStatus.APPROVAL_RECORDED) ? Kind.AUTHORITY : outer.kind(), request, reply, once.map(ExecuteOnce::id), isRepeat, outer.proposal()));
+            all.add(new AuditedCall(
+                    batch,
+                    call,
+                    reply.is(CoreStatus.APPROVAL_RECORDED) ? Kind.AUTHORITY : outer.kind(),
+                    request,
+                    reply,
+                    once.map(ExecuteOnce::id),
+                    isRepeat,
+                    outer.proposal()));
         }
         return all;
     }

@@ -45,8 +45,11 @@ final class CallDecoder {
 
         String text() {
             Requester caller = call.signed().caller();
-            return call.batch() + " " + TIME.format(call.time()) + " " + caller.party().map(party -> party + "/").orElse("") + caller.client().abbreviated()
-                    + " " + word(type) + " " + request + " -> " + word(call.reply().statusName())
+            return call.batch() + " " + TIME.format(call.time()) + " "
+                    + caller.party().map(party -> party + "/").orElse("")
+                    + caller.client().abbreviated()
+                    + " " + word(type) + " " + request + " -> "
+                    + word(call.reply().statusName())
                     + (answer.equals(NULL) ? "" : " " + answer)
                     + call.requestId()
                             .map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + quoted(id) + ")")

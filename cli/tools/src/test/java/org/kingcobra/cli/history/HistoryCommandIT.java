@@ -466,8 +466,14 @@ class HistoryCommandIT {
 
     @Test
     void aHistoryThatOnlyTheFolderHasChosenIsNamed() {
-        String id = config.succession().orElseThrow().predecessor().history().orElseThrow().toString();
-        assertTrue(history(ExitCode.OK, "lost.yaml", "--to-batch", "1").stream().anyMatch(line -> line.contains("names no history") && line.contains(id)));
+        String id = config.succession()
+                .orElseThrow()
+                .predecessor()
+                .history()
+                .orElseThrow()
+                .toString();
+        assertTrue(history(ExitCode.OK, "lost.yaml", "--to-batch", "1").stream()
+                .anyMatch(line -> line.contains("names no history") && line.contains(id)));
     }
 
     private void assertUnfit(String expected, GroupConfig trusted, Mount books) {
