@@ -93,7 +93,7 @@ class VerifyCommandTest {
         Genesis genesis = new Genesis(
                 rules.commitIn(Digest.ZERO.bytes()),
                 REPLICAS.stream().map(Identity::id).toList(),
-                Optional.of(NAMES.get("authority")));
+                Optional.of(Identities.wellKnown("authority").id()));
         config = new GroupConfig(
                 genesis,
                 ConfigurationChain.of(genesis),
@@ -107,7 +107,9 @@ class VerifyCommandTest {
         mounts.add(Services.mount(Inventory::new));
         group = Replicas.embedded(
                 4,
-                GroupOptions.DEFAULT.withGenesis(genesis.nonce(), REPLICAS).withAuthority(NAMES.get("authority")),
+                GroupOptions.DEFAULT
+                        .withGenesis(genesis.nonce(), REPLICAS)
+                        .withAuthority(Identities.wellKnown("authority").id()),
                 mounts.toArray(Mount[]::new));
     }
 
