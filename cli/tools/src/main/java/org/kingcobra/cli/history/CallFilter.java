@@ -35,7 +35,7 @@ final class CallFilter {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "only from this agreed time on, such as 2030-12-31 or 2030-12-31T12:00:00Z")
+            description = "only from this agreed time on: a day in UTC, or a time in ISO 8601")
     private Optional<String> since = Optional.empty();
 
     @Option(names = "--before", paramLabel = "TIME", description = "only before this agreed time")
