@@ -67,11 +67,13 @@ class SeveralMachinesIT {
         expect(0, folder, reconfigure + "await 3");
         expect(0, folder, reconfigure + "key next");
         assertTrue(expect(2, folder, reconfigure + "authority 3 alice bob").contains("a threshold from 1 to 2"));
-        assertTrue(expect(0, folder, reconfigure + "authority 2 alice bob mint").contains("governed by 2 of the keys"));
+        assertTrue(
+                expect(0, folder, reconfigure + "authority 2 alice bob gateway").contains("governed by 2 of the keys"));
         saveAndVerifyAReceipt(folder);
         assertTrue(expect(1, folder, reconfigure + "--as bob --if-configuration 0 replace 3 next")
                 .contains("CONFIGURATION_CHANGED"));
-        assertTrue(expect(4, folder, reconfigure + "--as alice replace 3 next").contains("1 of the 2 keys"));
+        assertTrue(expect(4, folder, reconfigure + "--as alice replace 3 next")
+                .contains("proposal 1 has 1 of 2 approvals"));
         expect(0, folder, reconfigure + "--as bob --if-configuration 1 replace 3 next");
         assertTrue(expect(3, folder, "replica --config group/group.yaml --id 3").contains("with its new key"));
         assertTrue(expect(2, folder, "status --config group").contains("got a folder"));
