@@ -332,7 +332,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
                                 + " running replicas mount, got '" + service + "': see kingcobra status")));
     }
 
-    private static String describe(Proposal proposal, Client client) {
+    static String describe(Proposal proposal, Client client) {
         return "proposal " + proposal.number() + ": "
                 + proposal.command()
                         .request()

@@ -146,7 +146,12 @@ public final class RecoverCommand implements Callable<Integer> {
                 parties,
                 target.rules().orElse(old.rules()),
                 mounts(Optional.of(old)).toArray(Mount[]::new));
-        checkChanges(rebuilt.oldAuthority(), parties);
+        Authority before = rebuilt.oldAuthority();
+        checkChanges(before, parties, changes);
+        checkArgument(
+                cards.threshold.isPresent() || parties.threshold() == before.threshold(),
+                "the old group had the threshold %s: name the new one with --threshold",
+                before.threshold());
         List<String> lines = describeLoss(rebuilt.recovery(), Optional.of(old));
         lines.addAll(CardOptions.describe(rebuilt.recovery().genesis(), parties));
         if (consents.isEmpty()) {
@@ -158,7 +163,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     "%s accepts another successor, and two groups must never run: delete it only if that one cannot get enough consents",
                     file);
             Files.writeString(file, consent.text());
-            if (!rebuilt.oldAuthority().includes(consent.key())) {
+            if (!before.includes(consent.key())) {
                 lines.add(
                         "Your key is new, so your consent does not count for the old group. If you have an old key, name it with --as.");
             }
@@ -173,7 +178,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     /** Anybody can make a card in any name. So each must have its party's old key, unless the operator expects a change. */
-    private void checkChanges(Authority old, Consortium parties) {
+    static void checkChanges(Authority old, Consortium parties, Map<String, String> changes) {
         Map<String, String> expected = new TreeMap<>();
         old.parties().forEach((key, party) -> expected.put(party, hex(key)));
         expected.putAll(changes);
@@ -188,10 +193,6 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         checkArgument(
                 expected.isEmpty(), "the cards of %s are missing: add them, or --change PARTY=none", expected.keySet());
-        checkArgument(
-                cards.threshold.isPresent() || parties.threshold() == old.threshold(),
-                "the old group had the threshold %s: name the new one with --threshold",
-                old.threshold());
     }
 
     private static String hex(ClientId key) {

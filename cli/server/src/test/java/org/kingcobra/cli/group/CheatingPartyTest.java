@@ -1,0 +1,156 @@
+package org.kingcobra.cli.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.Succession;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+
+/** One party tries to slip a key, a name or a hidden command past the others. */
+class CheatingPartyTest {
+    private static final List<String> PARTIES = List.of("a", "b", "c");
+    private static final Authority OLD = Authority.ofParties(Maps.toMap(PARTIES, CheatingPartyTest::id), 2);
+
+    record Annul(String invoice) implements Command<String> {}
+
+    private static ClientId id(String key) {
+        return Identities.wellKnown(key).id();
+    }
+
+    private static String hex(String key) {
+        return HexFormat.of().formatHex(id(key).key().toByteArray());
+    }
+
+    /** The first letter of a key's name is its party. */
+    private static PartyCard card(String key) {
+        return PartyCard.sign(
+                key.substring(0, 1),
+                Identities.wellKnown(key),
+                Identities.wellKnown("replica of " + key),
+                new Address(key, 1),
+                Instant.EPOCH);
+    }
+
+    private static Consortium cards(String... keys) {
+        return new Consortium(Stream.of(keys).map(CheatingPartyTest::card).toList(), keys.length);
+    }
+
+    private static void assertRefused(String reason, Consortium cards, Map<String, String> changes) {
+        Exception refusal =
+                assertThrows(IllegalArgumentException.class, () -> RecoverCommand.checkChanges(OLD, cards, changes));
+        assertTrue(refusal.toString().contains(reason), refusal.toString());
+    }
+
+    @Test
+    void aRecoveryTakesOnlyTheConfirmedKey() {
+        RecoverCommand.checkChanges(OLD, cards("a", "b", "c"), Map.of());
+        RecoverCommand.checkChanges(OLD, cards("a", "b", "c-new"), Map.of("c", hex("c-new")));
+        assertRefused("c has an unexpected key", cards("a", "b", "c-new"), Map.of());
+        assertRefused("c has an unexpected key", cards("a", "b", "c-forged"), Map.of("c", hex("c-new")));
+        assertRefused("c has an unexpected key", cards("a", "b", "c"), Map.of("c", hex("c-new")));
+    }
+
+    @Test
+    void nobodyJoinsOrLeavesInARecoveryUnnoticed() {
+        RecoverCommand.checkChanges(OLD, cards("a", "b", "d"), Map.of("c", "none", "d", hex("d")));
+        assertRefused("d has an unexpected key", cards("a", "b", "c", "d"), Map.of());
+        assertRefused("[c] are missing", cards("a", "b"), Map.of());
+        assertRefused("c has an unexpected key", cards("a", "b", "c"), Map.of("c", "none"));
+    }
+
+    @Test
+    void aSuccessorBringsNoForeignNames(@TempDir Path folder) {
+        GroupConfig old = cards("a").found(GroupConfig.Rules.usual(), Map.of(), folder);
+        Path trusted = folder.resolve("trusted.yaml");
+        old.withClients(Map.of("shop", id("shop"))).save(trusted);
+        GroupConfig next = successorOf(old.withHistory(Digest.of(new byte[] {1})));
+
+        CommandRun honest = verify(next.withClients(Map.of("shop", id("shop"))), trusted);
+        assertEquals(ExitCode.OK, honest.status(), honest.toString());
+        for (String name : List.of("shop", "stranger")) {
+            CommandRun run = verify(next.withClients(Map.of(name, id("thief"))), trusted);
+            assertEquals(ExitCode.FOUND_WRONG, run.status());
+            assertTrue(run.out().contains("for the names [" + name + "]"), run.out());
+        }
+    }
+
+    private static CommandRun verify(GroupConfig next, Path trusted) {
+        Path file = trusted.resolveSibling("next.yaml");
+        next.save(file);
+        return CommandRun.of("verify", file.toString(), "--config", trusted.toString());
+    }
+
+    private static GroupConfig successorOf(GroupConfig old) {
+        Succession proof = new Succession(old, 1, Digest.ZERO, Digest.ZERO, 1, new TreeMap<>());
+        Charter charter = new Charter(
+                new TreeMap<>(Map.of(id("a"), "a")), List.of("a"), new TreeMap<>(), Optional.of(proof.origin()));
+        Genesis genesis = old.genesis().withCharter(charter);
+        ByteString consent = Identities.wellKnown("a").sign(Succession.statement(genesis.groupId()));
+        return new GroupConfig(
+                genesis,
+                ConfigurationChain.of(genesis),
+                old.rules(),
+                old.addresses(),
+                old.clients(),
+                old.services(),
+                old.keyFolder(),
+                Optional.of(genesis.groupId()),
+                Optional.of(proof.with(Map.of(id("a"), consent))));
+    }
+
+    @Test
+    void anUnreadableProposalIsListedButNotAsACommand() {
+        Mount registry = Services.mount("registry", service -> {
+            service.governed().command(Annul.class, (annul, call) -> annul.invoice());
+            return this;
+        });
+        ServiceHarness group = ServiceHarness.ofParties(PARTIES, 2, registry, IdempotencyService.mount());
+        Client reader = group.client("b");
+        GroupAuthority cheat = new GroupAuthority(group.client("a"));
+        RequestText text = new RequestText(reader);
+        ByteString plain = NamedRequest.payloadOf(new Annul("17"));
+        assertEquals(Optional.of("Annul {\"invoice\":\"17\"}"), text.request(plain));
+        assertEquals(Optional.empty(), text.request(new NamedRequest("Annul", ByteString.fromHex("ff")).encode()));
+        assertEquals(Optional.empty(), text.request(new NamedRequest("Unknown", ByteString.EMPTY).encode()));
+
+        ByteString hidden = NamedRequest.payloadOf(new IdempotencyService.ExecuteOnce("id", NamedRequest.TAG, plain));
+        assertEquals(Optional.empty(), text.request(hidden));
+        assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> cheat.proposeRequest(hidden));
+        Proposal proposal = new GroupAuthority(reader).proposals().get(0);
+        assertEquals("proposal 1: " + proposal.command(), ReconfigureCommand.describe(proposal, reader));
+    }
+}
