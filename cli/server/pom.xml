@@ -11,7 +11,7 @@
     </parent>
     <artifactId>cli-server</artifactId>
     <name>KingCobra :: cli-server</name>
-    <description>The commands that run and operate a group: replica, gateway, client, status, backup and others.</description>
+    <description>The commands that run and operate a group: replica, gateway, client, status, console, backup and others.</description>
 
     <properties>
         <module.name>org.kingcobra.cli</module.name>
@@ -113,6 +113,11 @@
         <dependency>
             <groupId>org.apache.qpid</groupId>
             <artifactId>protonj2-client</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.seleniumhq.selenium</groupId>
+            <artifactId>selenium-chrome-driver</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>

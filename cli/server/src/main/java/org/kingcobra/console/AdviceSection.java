@@ -61,8 +61,8 @@ final class AdviceSection {
     private Html notes() {
         return card(
                 "notes",
-                "Notes on prices",
-                Html.of("A posted price is no offence. Honest sellers get such notes too."),
+                "Notes on prices and declines",
+                Html.of("Neither is an offence. Honest sellers get such notes too."),
                 court.members().stream()
                         .flatMap(member -> member.notes().stream()
                                 .map(note -> Html.of(
@@ -99,6 +99,6 @@ final class AdviceSection {
                 meaning,
                 items.isEmpty()
                         ? Html.of("<p class='dim'>None.</p>")
-                        : Html.folded(id + "-more", items, SHOWN, some -> Html.of("<ul>{}</ul>", some.stream())));
+                        : Html.capped(id + "-more", items, SHOWN, some -> Html.of("<ul>{}</ul>", some.stream())));
     }
 }

@@ -35,11 +35,27 @@ final class CaseSection {
                         + (isCut(court) ? " These are the oldest " + ConsoleReader.OPEN_CASES_MAX + "." : ""),
                 court.openCases().isEmpty()
                         ? Html.of("<p class='none'>No case is open.</p>")
-                        : Html.folded(
-                                "cases-more",
-                                court.openCases(),
-                                SHOWN,
-                                cases -> Html.table("", COLUMNS, cases.stream().map(this::row))));
+                        : table(court.openCases()));
+    }
+
+    /** The cases in which a key is a party or has a step to take. */
+    Optional<Section> sectionOf(ClientId key) {
+        return Optional.of(court.openCases().stream()
+                        .filter(open -> open.matter().accused().equals(key)
+                                || open.matter().claimant().equals(key)
+                                || open.awaited().contains(key))
+                        .toList())
+                .filter(own -> !own.isEmpty() || isCut(court))
+                .map(own -> new Section(
+                        "cases",
+                        "Cases",
+                        "An open case is only a claim."
+                                + (isCut(court) ? " Only the group's oldest " + ConsoleReader.OPEN_CASES_MAX + " were searched." : ""),
+                        own.isEmpty() ? Html.none("It has no part in those.") : table(own)));
+    }
+
+    private Html table(List<CourtCase> cases) {
+        return Html.folded("cases-more", cases, SHOWN, some -> Html.table("", COLUMNS, some.stream().map(this::row)));
     }
 
     private Html row(CourtCase open) {
@@ -51,8 +67,7 @@ final class CaseSection {
                         COLUMNS,
                         List.of(
                                 Html.of(
-                                        "<span class='dim'>#{}</span> <bdi>{}</bdi><small>{}</small>",
-                                        open.number(),
+                                        "{} <bdi>{}</bdi><small>{}</small>", names.link(CasePage.path(open.number()), "#" + open.number()),
                                         matter.offence(),
                                         Html.quoted(matter.subject())),
                                 names.of(matter.accused()),
@@ -60,7 +75,7 @@ final class CaseSection {
                                 Html.of("{}<small>until {}</small>", step(open), open.deadline()))));
     }
 
-    private static String step(CourtCase open) {
+    static String step(CourtCase open) {
         return switch (open.phase()) {
             case ANSWER -> "the seller's answer";
             case NONCE -> "the buyer's nonce";

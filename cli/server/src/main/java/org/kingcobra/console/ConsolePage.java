@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.picture.FlowPicture;
 
-/** The console's page as one HTML document. It is a pure function of a snapshot, and refers to no other file or host. */
+/** A page of the console as one HTML document. It is a pure function of a snapshot, and refers to no other file or host. */
 public final class ConsolePage {
     /** A live page links to this path, followed by a verdict's number, for the receipt. */
     public static final String VERDICT_PATH = "/receipts/verdict/";
@@ -22,46 +22,91 @@ public final class ConsolePage {
     /** A live page links to this path, followed by the number of a replica's conviction, for its proof. */
     public static final String CONVICTION_PATH = "/receipts/conviction/";
 
+    /** A live page links to this path, followed by a payment's number, for the receipt. */
+    public static final String PAYMENT_PATH = "/receipts/payment/";
+
     private static final String STYLE = resource("console.css");
     private static final String SCRIPT = resource("console.js");
 
-    private static final String SAVED_POLICY = "default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:;"
-            + " style-src " + hash(STYLE) + " " + hash(FlowPicture.styleSheet());
+    private static final String POLICY = "default-src 'none'; base-uri 'none'; img-src data:; style-src " + hash(STYLE);
 
     /** The Content-Security-Policy of a live page. It allows the page's own style and script, and requests to its origin. */
-    public static final String LIVE_POLICY = SAVED_POLICY + "; script-src " + hash(SCRIPT) + "; connect-src 'self'";
+    public static final String LIVE_POLICY = POLICY + "; form-action 'self'; script-src " + hash(SCRIPT) + "; connect-src 'self'";
 
     /**
-     * One section of the page. Its body may hold {@link Html#table}s and the SVG of the package {@code picture}. The page's
-     * policy blocks all other styles and scripts.
+     * One section of a page. The page's policy blocks styles and scripts in its body.
      *
      * @param id unique on the page; letters and hyphens
      * @param lead one or two sentences below the title
      */
     public record Section(String id, String title, String lead, Html body) {}
 
-    private ConsolePage() {}
+    /**
+     * The content of a page other than the overview.
+     *
+     * @param title for the browser's tab
+     * @param head the part above the sections
+     */
+    record Detail(String title, Html head, List<Section> sections) {
+        static Detail message(String title, String text) {
+            return new Detail(title, Html.of("<h1>{}</h1><p class='facts'>{}</p>", title, text), List.of());
+        }
+    }
 
-    /** A page without a script, to be saved as a file. The extra sections follow the headline. */
-    public static String html(ConsoleSnapshot snapshot, List<Section> extra) {
-        return document(snapshot, extra, false, Optional.empty());
+    private final ConsoleSnapshot snapshot;
+    private final KeyNames names;
+    private final boolean isLive;
+    private final String policy;
+    private final Optional<String> problem;
+
+    private ConsolePage(ConsoleSnapshot snapshot, KeyNames names, boolean isLive, String policy, Optional<String> problem) {
+        this.snapshot = snapshot;
+        this.names = names;
+        this.isLive = isLive;
+        this.policy = policy;
+        this.problem = problem;
     }
 
     /**
-     * A page that updates itself from its own address, and links to receipts.
+     * The overview without a script, to be saved as a file.
+     *
+     * @param extra sections that follow the headline
+     * @param styles the contents of their {@code style} elements, which the policy then allows
+     */
+    public static String html(ConsoleSnapshot snapshot, List<Section> extra, String... styles) {
+        String policy = Arrays.stream(styles)
+                .map(style -> " " + hash(style))
+                .collect(Collectors.joining("", POLICY, "; form-action 'none'"));
+        return new ConsolePage(snapshot, new KeyNames(snapshot, false), false, policy, Optional.empty())
+                .overview(extra, Html.EMPTY);
+    }
+
+    /**
+     * Pages that update themselves from their own address, and link to each other.
      *
      * @param problem why the snapshot is stale, if it is
      */
-    public static String live(ConsoleSnapshot snapshot, Optional<String> problem) {
-        return document(snapshot, List.of(), true, problem);
+    static ConsolePage live(ConsoleSnapshot snapshot, KeyNames names, Optional<String> problem) {
+        return new ConsolePage(snapshot, names, true, LIVE_POLICY, problem);
     }
 
-    private static String document(
-            ConsoleSnapshot snapshot, List<Section> extra, boolean isLive, Optional<String> problem) {
-        KeyNames names = new KeyNames(snapshot);
+    String overview(List<Section> extra, Html activity) {
         SummarySection summary = new SummarySection(snapshot, names);
-        List<Section> sections =
-                Stream.concat(extra.stream(), sections(snapshot, names, isLive)).toList();
+        List<Section> sections = Stream.concat(extra.stream(), sections(activity)).toList();
+        return document(String.join(" ", summary.headline()), Html.EMPTY, summary.html(), sections, "");
+    }
+
+    /** The query fills the search field. */
+    String detail(Detail detail, String query) {
+        return document(
+                detail.title,
+                Html.of("<a href='/'>Overview</a>"),
+                Html.of("<section id='subject'>{}</section>", detail.head),
+                detail.sections,
+                query);
+    }
+
+    private String document(String title, Html home, Html head, List<Section> sections, String query) {
         return Html.of(
                         """
                         <!doctype html>
@@ -70,41 +115,48 @@ public final class ConsolePage {
                         <meta name='viewport' content='width=device-width, initial-scale=1'>
                         <link rel='icon' href='data:,'><title>{}{} · KingCobra</title><style>{}</style></head>
                         <body><div id='page' class='{}'>
-                        <header id='top'><div class='bar'><span class='brand'>KingCobra</span><span class='group'>group <code title='{}'>{}</code></span>
-                        <nav aria-label='Sections'>{}</nav><span id='freshness'>{}</span></div>
+                        <header id='top'><div class='bar'><span class='brand'>{}</span><code class='group' title='group {}'>{}</code>
+                        {}<nav aria-label='Sections'>{}{}</nav><span id='freshness'>{}</span></div>
                         {}</header>
                         <main id='main'>{}{}</main>
                         <footer id='legend'>{}</footer>
                         </div>{}</body></html>
                         """,
-                        isLive ? LIVE_POLICY : SAVED_POLICY,
+                        policy,
                         problem.isPresent() ? "Stale: " : "",
-                        String.join(" ", summary.headline()),
+                        title,
                         Html.trusted(STYLE),
                         problem.isPresent() ? "stale" : isLive ? "live" : "saved",
+                        names.link("/", "KingCobra"),
                         snapshot.group(),
                         snapshot.group().abbreviated(),
+                        Html.when(
+                                isLive,
+                                "<form role='search' action='/search'><input id='query' type='search' name='q' value='{}' maxlength='{}' aria-label='Search' placeholder='Search name, key or number' required></form>",
+                                query,
+                                SearchPage.QUERY_MAX),
+                        home,
                         sections.stream().map(section -> Html.of("<a href='#{}'>{}</a>", section.id, section.title)),
                         problem.isPresent() ? "Stale" : isLive ? "Live" : "Saved page",
                         banner(snapshot, problem),
-                        summary.html(),
+                        head,
                         sections.stream().map(ConsolePage::section),
                         legend(snapshot),
                         Html.when(isLive, "<script>{}</script>", Html.trusted(SCRIPT)))
                 .toString();
     }
 
-    private static Stream<Section> sections(ConsoleSnapshot snapshot, KeyNames names, boolean isLive) {
-        Instant now = snapshot.readAt().orElse(Instant.EPOCH);
+    private Stream<Section> sections(Html activity) {
+        ServiceHealth health = snapshot.health();
         Optional<CourtState> court = snapshot.court();
         return Stream.of(
-                        Optional.of(new ReplicaSection(snapshot).section()),
-                        court.map(state -> new MemberSection(state, names, now).section()),
+                        Optional.of(new ReplicaSection(snapshot).section(activity)),
+                        court.map(state -> new MemberSection(state, names, health.now()).section()),
                         court.map(state -> new CaseSection(state, names).section()),
                         new VerdictSection(snapshot, names, isLive).section(),
-                        snapshot.channels().map(channels -> new SensorSection(channels, names, now).section()),
+                        health.channels().map(all -> new SensorSection(health, names).section(all, snapshot.channels())),
                         court.map(state -> new TreeSection(state, names).section()),
-                        snapshot.money().map(money -> new MoneySection(money, names).section()),
+                        snapshot.money().map(money -> new MoneySection(names).section(money)),
                         court.map(state -> new AdviceSection(state, names).section()))
                 .flatMap(Optional::stream);
     }
@@ -133,7 +185,7 @@ public final class ConsolePage {
     private static Html legend(ConsoleSnapshot snapshot) {
         List<String> absent = Stream.of(
                         snapshot.court().isEmpty() ? "no court" : "",
-                        snapshot.channels().isEmpty() ? "no fusion service" : "",
+                        snapshot.health().channels().isEmpty() ? "no fusion service" : "",
                         snapshot.money().isEmpty() ? "no ledger" : "")
                 .filter(words -> !words.isEmpty() && snapshot.readAt().isPresent())
                 .toList();

@@ -49,18 +49,15 @@ import org.kingcobra.mac.ledger.HopKind;
 
 /**
  * Reads snapshots of one group, with queries only. It keeps the immutable records, so a later read fetches only new
- * convictions and new hops. It is for one thread.
+ * convictions. It is for one thread.
  */
 public final class ConsoleReader {
     public static final int OPEN_CASES_MAX = 24;
     public static final int CONVICTIONS_MAX = 512;
     public static final int DECISIONS_MAX = 48;
 
-    /** The flow of money covers at most this many hops, which bounds the reader's memory. */
-    static final int HOPS_MAX = 1_000_000;
+    public static final int CHANNELS_MAX = 4;
 
-    private static final int HOPS_PER_READ = 4 * HopReader.PAGE_HOPS_MAX;
-    private static final int CHANNELS_PER_READ = 8;
     private static final int ROUNDS_SHOWN = 32;
     private static final Duration MERIT_AGE_MAX = Duration.ofMinutes(1);
 
@@ -74,13 +71,6 @@ public final class ConsoleReader {
     private final Map<ClientId, MemberRecord> strangers = new TreeMap<>();
     private List<Merit.Score<ClientId>> merit = List.of();
     private Instant meritDue = Instant.MIN;
-
-    /** The channel that has waited longest for a read comes first. */
-    private final Map<String, ChannelState> channels = new LinkedHashMap<>();
-
-    private Optional<HopReader> hops = Optional.empty();
-    private final MoneyFlowGraph.Builder<ClientId> payments = MoneyFlowGraph.builder();
-    private long hopsRead;
 
     /**
      * @param names the operator's own names for keys
@@ -100,40 +90,22 @@ public final class ConsoleReader {
      * @throws RefusedException if it refuses a query of a service that it has
      */
     public ConsoleSnapshot read(Instant now) {
-        return new ConsoleSnapshot(
+        ServiceHealth health = ServiceHealth.read(client, names, now);
+ return new ConsoleSnapshot(
                 client.groupId(),
                 names,
                 Optional.of(now),
                 Optional.empty(),
                 Optional.of(FaultRecord.read(client)),
-                ifMounted(new LookUpTree()).map(tree -> readCourt(tree, now)),
-                ifMounted(new GetChannels()).map(all -> readChannels(all, now)),
-                ifMounted(new TotalSupply()).map(this::readMoney));
-    }
-
-    /** Whether the last read has left hops for the next one. */
-    boolean hasMoreHops() {
-        return hopsRead < HOPS_MAX && hops.filter(HopReader::hasNext).isPresent();
-    }
-
-    private <R> Optional<R> ifMounted(Query<R> query) {
-        return unless(query, CoreStatus.UNKNOWN_REQUEST, CoreStatus.UNKNOWN_SERVICE);
-    }
-
-    private <R> Optional<R> unless(Query<R> query, Enum<?>... refusals) {
-        try {
-            return Optional.of(client.call(query));
-        } catch (RefusedException e) {
-            if (Arrays.stream(refusals).noneMatch(e::is)) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+                health.members().map(members -> readCourt(members, now)),
+                health,
+                readChannels(health),
+                Lookups.find(client, new TotalSupply())
+                        .map(supply -> new MoneyState(supply, client.call(new RecentPayments(Optional.empty(), 0)))));
     }
 
     /** The members come before the convictions, so that the verdict of each sentence is there. */
-    private CourtState readCourt(List<ClientId> tree, Instant now) {
-        List<MemberRecord> members = court.members();
+    private CourtState readCourt(List<MemberRecord> members, Instant now) {
         readConvictions();
         List<Lifted> newestLifts = client.call(new ListLifts());
         newestLifts.stream().filter(lift -> !lifts.contains(lift)).forEach(lift -> strangers.remove(lift.key()));
@@ -148,8 +120,7 @@ public final class ConsoleReader {
                 court.openCases(OPEN_CASES_MAX),
                 convictions,
                 court.decisions(DECISIONS_MAX),
-                lifts,
-                tree,
+                lifts, client.call(new LookUpTree()),
                 merit);
     }
 
@@ -209,45 +180,14 @@ public final class ConsoleReader {
                 : Merit.of(citations, citing, now.toEpochMilli()).ranking();
     }
 
-    /** Reads each new channel, and some of the known ones in turn. */
-    private List<ChannelState> readChannels(List<String> all, Instant now) {
-        channels.keySet().retainAll(Set.copyOf(all));
-        List<String> due = Stream.concat(
-                        channels.keySet().stream().limit(CHANNELS_PER_READ),
-                        all.stream().filter(name -> !channels.containsKey(name)))
+    /** The channels of named owners come first, and among them those with an alarm. */
+    private List<ChannelState> readChannels(ServiceHealth health) {
+        return health.channels().orElse(List.of()).stream()
+                .sorted(Comparator.comparing((ChannelSummary channel) -> !names.containsKey(channel.owner()))
+                        .thenComparing(channel -> channel.alarmed() == 0))
+                .limit(CHANNELS_MAX)
+                .flatMap(channel ->
+                        ChannelState.read(client, new GetLatest(channel.channel(), ROUNDS_SHOWN, Optional.empty())).stream())
                 .toList();
-        for (String name : due) {
-            Optional<ChannelState> state = unless(new GetSensors(name), FusionStatus.UNKNOWN_CHANNEL)
-                    .map(sensors -> new ChannelState(sensors, readRounds(name, sensors.nextRound()), now));
-            channels.remove(name);
-            state.ifPresent(fresh -> channels.put(name, fresh));
-        }
-        return all.stream().filter(channels::containsKey).map(channels::get).toList();
-    }
-
-    private List<ClosedRound> readRounds(String channel, long nextRound) {
-        List<Long> last = LongStream.range(Math.max(0, nextRound - ROUNDS_SHOWN), nextRound)
-                .boxed()
-                .toList();
-        if (last.isEmpty()) {
-            return List.of();
-        }
-        return unless(new GetRounds(channel, last), FusionStatus.UNKNOWN_CHANNEL).orElse(List.of()).stream()
-                .flatMap(answer -> answer.round().stream())
-                .toList();
-    }
-
-    private MoneyState readMoney(Supply supply) {
-        hops.ifPresent(HopReader::extend);
-        HopReader reader = hops.orElseGet(() -> new MacClient(client).hops());
-        hops = Optional.of(reader);
-        for (int i = 0; i < HOPS_PER_READ && hasMoreHops(); i++) {
-            CoinMove move = reader.next();
-            hopsRead++;
-            if (move.kind() != HopKind.MINTED && !move.payer().equals(move.payee())) {
-                payments.add(move.payer(), move.payee(), move.value());
-            }
-        }
-        return new MoneyState(supply, payments.build(), hopsRead, reader.total());
     }
 }

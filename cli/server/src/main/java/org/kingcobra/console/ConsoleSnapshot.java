@@ -29,7 +29,7 @@ import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
  * @param readAt by the reader's clock; empty if the group has not answered yet
  * @param status each replica's own report
  * @param court empty if the group has no court
- * @param channels empty if the group has no fusion service
+ * @param channels the {@value ConsoleReader#CHANNELS_MAX} that matter most; {@code health} lists all
  * @param money empty if the group has no ledger
  */
 public record ConsoleSnapshot(
@@ -39,7 +39,8 @@ public record ConsoleSnapshot(
         Optional<GroupStatus> status,
         Optional<FaultRecord> replicas,
         Optional<CourtState> court,
-        Optional<List<ChannelState>> channels,
+        ServiceHealth health,
+        List<ChannelState> channels,
         Optional<MoneyState> money) {
     /**
      * The court's records.
@@ -69,17 +70,29 @@ public record ConsoleSnapshot(
     /**
      * One sensor channel.
      *
-     * @param rounds the last closed ones that are still kept, oldest first
-     * @param readAt earlier than the snapshot's if the group has too many channels to read at once
+     * @param rounds closed ones under the present rules, newest first. Earlier rules may have had another unit
      */
-    public record ChannelState(ChannelSensors sensors, List<ClosedRound> rounds, Instant readAt) {}
+    public record ChannelState(ChannelSensors sensors, List<ClosedRound> rounds) {
+        /** It takes two queries, and is empty if there is no such channel. */
+        static Optional<ChannelState> read(Client client, GetLatest latest) {
+            return Lookups.find(client, new GetSensors(latest.channel()))
+                    .map(sensors -> new ChannelState(
+                            sensors,
+                            Lookups.find(client, latest).orElse(List.of()).stream()
+                                    .filter(round -> round.epoch() == sensors.config().epoch())
+                                    .toList()));
+        }
+    }
 
-    /**
-     * The ledger.
-     *
-     * @param flow the payments among the first {@code hopsRead} hops. Minting is no payment
-     */
-    public record MoneyState(Supply supply, MoneyFlowGraph<ClientId> flow, long hopsRead, long hops) {}
+    /** The ledger, with its newest payments. */
+    public record MoneyState(Supply supply, List<Payment> payments) {}
+
+    /** The names in a group's file, and one for the key under which the commands of its authority run. */
+    public static Map<ClientId, String> namesOf(GroupConfig config) {
+        Map<ClientId, String> names = new TreeMap<>(Map.of(ClientId.AUTHORITY, "the authority"));
+        new TreeMap<>(config.clients()).forEach((name, key) -> names.putIfAbsent(key, name));
+        return names;
+    }
 
     /**
      * Reads a group once. A {@link ConsoleReader} reads it repeatedly at a lower cost.
@@ -89,12 +102,7 @@ public record ConsoleSnapshot(
      * @throws org.kingcobra.bft.ClientException if the group does not answer
      */
     public static ConsoleSnapshot read(Client client, Map<ClientId, String> names, Instant now) {
-        ConsoleReader reader = new ConsoleReader(client, names, names.keySet());
-        ConsoleSnapshot snapshot;
-        do {
-            snapshot = reader.read(now);
-        } while (reader.hasMoreHops());
-        return snapshot;
+        return new ConsoleReader(client, names, names.keySet()).read(now);
     }
 
     /** The snapshot of a group that has not answered yet. */
@@ -106,12 +114,13 @@ public record ConsoleSnapshot(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+                new ServiceHealth(Instant.EPOCH, names, Optional.empty(), List.of(), Optional.empty()),
+ List.of(),
+ Optional.empty());
     }
 
     /** Adds the replicas' own reports, from {@code Clients.status}. */
     public ConsoleSnapshot withStatus(GroupStatus reports) {
-        return new ConsoleSnapshot(group, names, readAt, Optional.of(reports), replicas, court, channels, money);
+        return new ConsoleSnapshot(group, names, readAt, Optional.of(reports), replicas, court, health, channels, money);
     }
 }

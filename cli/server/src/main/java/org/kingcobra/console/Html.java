@@ -31,8 +31,11 @@ public final class Html {
     /** A tall stack of accents would paint over the lines around it. */
     private static final Pattern STACKED_MARKS = Pattern.compile("(\\p{M}{3})\\p{M}+");
 
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
+    static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
+
+    /** The most items of a list that grows with the members. */
+    static final int LISTED_MAX = 256;
 
     private final String markup;
 
@@ -93,6 +96,44 @@ public final class Html {
                 view.apply(items.subList(shown, items.size())));
     }
 
+    /** As {@link #folded}, and leaves out the items beyond {@link #LISTED_MAX}. */
+    static <T> Html capped(String id, List<T> items, int shown, Function<List<T>, Html> view) {
+        return of(
+                "{}{}",
+                folded(id, items.subList(0, Math.min(LISTED_MAX, items.size())), shown, view),
+                when(items.size() > LISTED_MAX, "<small>These are the first {} of {}.</small>", LISTED_MAX, number(items.size())));
+    }
+
+    /** One entry of a {@code dl}. */
+    static Html fact(String term, Object value) {
+        return of("<dt>{}</dt><dd>{}</dd>", term, value);
+    }
+
+    /** A card with a large value, for an element of the class {@code figures}. */
+    static Html figure(String label, Object value) {
+        return of("<div class='card'><b>{}</b><small>{}</small></div>", value, label);
+    }
+
+    /** The top of a page other than the overview. */
+    static Html heading(String kind, Object title, Object... facts) {
+        return of(
+                "<p class='kicker'>{}</p><h1>{}</h1><p class='facts'>{}</p>",
+                kind, title, Stream.of(facts).map(fact -> of("<span>{}</span>", fact)));
+    }
+
+    /** The links below one page of a list. The cursor 0 stands for the newest page, and for no older one. */
+    static Html pager(String path, long before, long next) {
+        return when(
+                before > 0 || next > 0,
+                "<p class='pager'>{}{}</p>",
+                when(before > 0, "<a href='{}'>Newest</a>", path),
+                when(next > 0, "<a rel='next' href='{}{}before={}'>Older</a>", path, path.contains("?") ? "&" : "?", next));
+    }
+
+    static Html none(String text) {
+        return of("<p class='none'>{}</p>", text);
+    }
+
     static Html joined(String separator, Stream<Html> parts) {
         return new Html(parts.map(part -> part.markup).collect(Collectors.joining(separator)));
     }
@@ -112,6 +153,28 @@ public final class Html {
 
     static String number(long value) {
         return String.format(Locale.ROOT, "%,d", value);
+    }
+
+    static String number(BigDecimal value) {
+        return String.format(Locale.ROOT, "%,." + Math.max(0, value.scale()) + "f", value);
+    }
+
+    /** A length of time, rounded down to the largest unit of which it has two. */
+    static String span(Duration time) {
+        if (time.toDays() >= 2) {
+            return count(time.toDays(), "day");
+        } else if (time.toMinutes() >= 2) {
+            return time.toHours() >= 2 ? time.toHours() + " h" : time.toMinutes() + " min";
+        }
+        return Math.max(0, time.toSeconds()) + " s";
+    }
+
+    static String age(Instant then, Instant now) {
+        return span(Duration.between(then, now)) + " ago";
+    }
+
+    static String words(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     /** A number with its noun, whose plural ends in s. */

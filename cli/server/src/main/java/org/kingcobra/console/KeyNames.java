@@ -24,7 +24,12 @@ final class KeyNames {
     private final Map<ClientId, String> chosen = new HashMap<>();
     private final NavigableSet<String> keys = new TreeSet<>();
 
-    KeyNames(ConsoleSnapshot snapshot) {
+    private final boolean isLive;
+
+    /** Only a live page has other pages to link to. */
+    KeyNames(ConsoleSnapshot snapshot, boolean isLive) {
+        this.isLive = isLive;
+        snapshot.court().ifPresent(court -> trusted.put(Money.account(Court.TAG), "the court"));
         snapshot.replicas().ifPresent(record -> {
             record.convictions().forEach(each -> trusted.put(each.key(), each.describeReplica()));
             record.replicas()
@@ -34,7 +39,7 @@ final class KeyNames {
         });
         trusted.putAll(snapshot.names());
         snapshot.channels().stream()
-                .flatMap(List::stream)
+                
                 .filter(channel -> isTrusted(channel.sensors().config().owner()))
                 .flatMap(channel -> channel.sensors().config().rules().sensors().stream())
                 .forEach(sensor -> chosen.put(sensor.id(), sensor.name()));
@@ -44,7 +49,7 @@ final class KeyNames {
                 chosen.put(record.key(), record.name());
             }
         });
-        snapshot.money().ifPresent(money -> money.flow().parties().forEach(party -> keys.add(hex(party))));
+        snapshot.money().ifPresent(money -> money.payments().forEach(payment -> keys.addAll(List.of(hex(payment.from()), hex(payment.to())))));
         Stream.concat(trusted.keySet().stream(), chosen.keySet().stream()).forEach(key -> keys.add(hex(key)));
     }
 
@@ -59,6 +64,15 @@ final class KeyNames {
 
     /** Names a key with a further untrusted name, which is used unless the operator has named the key. */
     Html of(ClientId key, String chosenName) {
+        return link(path(key), unlinked(key, chosenName));
+    }
+
+    /** For a place within another link. */
+    Html unlinked(ClientId key) {
+        return unlinked(key, chosen.getOrDefault(key, ""));
+    }
+
+    private Html unlinked(ClientId key, String chosenName) {
         Html name = isTrusted(key)
                 ? Html.of("<b><bdi>{}</bdi></b> ", trusted.getOrDefault(key, ""))
                 : Html.when(!chosenName.isEmpty(), "<q><bdi title='{}'>{}</bdi></q> ", chosenName, chosenName);
@@ -70,6 +84,28 @@ final class KeyNames {
         String name =
                 isTrusted(key) ? trusted.get(key) + " " : chosen.containsKey(key) ? "“" + chosen.get(key) + "” " : "";
         return Html.visible(name) + prefix(key);
+    }
+
+    /** A link to another page of the console, or only its label on a saved page. */
+    Html link(String path, Object label) {
+        return isLive ? Html.of("<a class='to' href='{}'>{}</a>", path, label) : Html.of("{}", label);
+    }
+
+    static String path(ClientId key) {
+        return "/key/" + hex(key);
+    }
+
+    /** The known keys that begin with a lower-case text, or have it in their name. The operator's come first. */
+    Stream<ClientId> matching(String text) {
+        return keys.stream()
+                .map(KeyNames::parse)
+                .filter(key -> (text.length() >= DIGITS_MIN / 2 && hex(key).startsWith(text))
+                        || trusted.getOrDefault(key, chosen.getOrDefault(key, "")).toLowerCase(Locale.ROOT).contains(text))
+                .sorted(Comparator.comparing(key -> !isTrusted(key)));
+    }
+
+    static ClientId parse(String hex) {
+        return new ClientId(ByteString.fromHex(hex));
     }
 
     Html list(Collection<ClientId> several) {

@@ -31,10 +31,6 @@ final class MemberSection {
     Section section() {
         List<MemberRecord> suspended = sorted(true);
         List<MemberRecord> others = sorted(false);
-        List<MemberRecord> arbiters = court.members().stream()
-                .filter(member -> member.availability().attendance().isPresent())
-                .toList();
-        long silent = arbiters.stream().filter(this::isSilent).count();
         Html tables = court.members().size() <= SHOWN
                 ? table(Stream.concat(suspended.stream(), others.stream()).toList())
                 : Html.of("{}{}", group("suspended", "Suspended", suspended), group("active", "Not suspended", others));
@@ -43,14 +39,33 @@ final class MemberSection {
                 "Members",
                 "Integrity is proofs, test scores and sentences. Availability is how well a member responds, and it"
                         + " accuses nobody. A score below its alarm is no accusation either.",
-                Html.of(
-                        "{}{}",
-                        Html.when(
-                                silent > 0,
-                                "<p class='todo'>Silent arbiters: {} of {}. A panel needs a majority of its seats, so start them with <code>kingcobra arbiter</code>.</p>",
-                                silent,
-                                arbiters.size()),
-                        court.members().isEmpty() ? Html.of("<p class='none'>Nobody has joined.</p>") : tables));
+                court.members().isEmpty() ? Html.none("Nobody has joined.") : tables);
+    }
+
+    /** The record of one key, which need not be a member. */
+    Section sectionOf(MemberRecord member) {
+        MemberRecord.TrackRecord track = member.track();
+        boolean isArbiter = member.availability().attendance().isPresent();
+        boolean isMember = isArbiter || !member.name().isEmpty();
+        List<Html> facts = new ArrayList<>(List.of(
+                Html.fact("Standing", (isArbiter ? "arbiter, " : isMember ? "member, " : "not a member, ") + Html.words(member.standing())),
+                Html.fact("Integrity", integrity(member))));
+        if (isMember) {
+            facts.add(Html.fact("Availability", availability(member)));
+            facts.add(Html.fact("Its claims", track.claimsWon() + " won, " + track.claimsLost() + " lost"));
+        }
+        if (isArbiter || track.votesWith() + track.votesAgainst() + track.seatsIdle() > 0) {
+            facts.add(Html.fact(
+                    "Its votes",
+                    track.votesWith() + " with the verdict, " + track.votesAgainst() + " against it, "
+                            + Html.count(track.seatsIdle(), "idle seat")));
+        }
+        member.notes().forEach(note -> facts.add(Html.fact("Note", Html.of("<bdi>{}</bdi>", note.observed()))));
+        return new Section(
+                "record",
+                "Record",
+                "Availability, a note and a score below its alarm accuse nobody.",
+                Html.of("<dl class='card'>{}</dl>", facts.stream()));
     }
 
     /** Proof comes before statistics, and a high score before a low one. */
@@ -79,7 +94,7 @@ final class MemberSection {
                 id,
                 title,
                 Html.number(members.size()),
-                Html.folded("members-" + id + "-more", members, SHOWN / 2, this::table));
+                Html.capped("members-" + id + "-more", members, SHOWN / 2, this::table));
     }
 
     private Html table(List<MemberRecord> members) {
@@ -110,28 +125,27 @@ final class MemberSection {
         Optional<Html> sentence = member.integrity()
                 .sentence()
                 .map(each -> Html.of(
-                        "<div>{} <a href='#verdict-{}'><bdi>{}</bdi></a><small>suspended until {}</small></div>",
+                        "<div>{} {}<small>suspended until {}</small></div>",
                         EvidenceStyle.of(each.evidenceClass()).badge(),
-                        each.verdict(),
-                        each.offence(),
+                        names.link(CasePage.path(each.verdict()), Html.of("<bdi>{}</bdi>", each.offence())),
                         each.until()));
         List<MemberRecord.Score> scores = member.integrity().scores();
-        if (sentence.isEmpty() && scores.isEmpty()) {
+        if (sentence.isEmpty() && scores.isEmpty() && member.track().namedFor().isEmpty()) {
             return Html.of("<span class='dim'>nothing on record</span>");
         }
         return Html.of(
-                "{}{}",
-                sentence,
+                "{}{}{}", sentence,
+ member.track().namedFor().stream().map(offence -> Html.of("<div>{} named for {}</div>", EvidenceStyle.STATISTICS.badge(), offence)),
                 scores.stream()
                         .map(score -> Html.of(
-                                "<div class='score'>{} <span><bdi>{}</bdi>{}: {}\u00a0% of an alarm</span></div>",
+                                "<div class='score'>{} <span><bdi>{}</bdi>{}{}: {}\u00a0% of an alarm</span></div>",
                                 Html.bar(
                                         "statistics",
                                         score.points(),
                                         score.test().alarmScore()),
                                 score.offence(),
                                 score.victim().map(victim -> Html.of(" of {}", names.of(victim))),
-                                percent(score))));
+                                score.type().map(type -> " in " + type), percent(score))));
     }
 
     private static int percent(MemberRecord.Score score) {

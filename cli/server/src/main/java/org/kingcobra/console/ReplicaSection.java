@@ -28,7 +28,7 @@ final class ReplicaSection {
         status = snapshot.status();
     }
 
-    Section section() {
+    Section section(Html activity) {
         SortedMap<Integer, ClientId> keys = new TreeMap<>();
         replicaStatuses().forEach(replicaId -> keys.put(replicaId.id(), replicaId.key()));
         entries().forEach(entry -> keys.put(entry.id(), entry.key()));
@@ -37,9 +37,10 @@ final class ReplicaSection {
                 "Replicas",
                 lead(),
                 Html.of(
-                        "{}<div class='replicas' id='replica-list'>{}</div>",
+                        "{}<div class='replicas' id='replica-list'>{}</div>{}",
                         record.flatMap(FaultRecord::advice).map(text -> Html.of("<p class='todo'>{}</p>", text)),
-                        keys.entrySet().stream().map(each -> card(each.getKey(), each.getValue()))));
+                        keys.entrySet().stream().map(each -> card(each.getKey(), each.getValue())),
+ activity));
     }
 
     private Optional<GroupSize> size() {
@@ -117,19 +118,21 @@ final class ReplicaSection {
         boolean isLeader = status.filter(reports -> reports.leader().equals(OptionalInt.of(id)))
                 .isPresent();
         return Html.of(
-                "<div class='card replica{}' id='replica-{}'><h3>replica {} <code title='{}'>{}</code></h3><p>{}{}{}{}</p>{}</div>",
+                "<div class='card replica{}' id='replica-{}'><h3>replica {} <code title='{}'>{}</code></h3><p>{}{}{}{}</p>{}{}</div>",
                 isConvicted ? " proof" : "",
                 id,
                 id,
                 KeyNames.hex(key),
                 key.abbreviated(),
-                entry.map(each -> Html.of("<span class='badge'>{}</span> ", words(each.role()))),
+                entry.map(each -> Html.of("<span class='badge'>{}</span> ", Html.words(each.role()))),
                 Html.when(isLeader, "<span class='badge leader'>leader</span> "),
                 Html.when(isConvicted, "<span class='badge kind proof'>convicted</span> "),
                 Html.when(
                         entry.filter(FaultRecord.Entry::isSkipped).isPresent(),
                         "<span class='badge'>never leads</span>"),
-                replicaId.map(this::report));
+                entry.map(FaultRecord.Entry::availability).filter(heard -> heard.intervals() > 0)
+ .map(heard -> Html.of("<small>heard in {} of {} of {} min</small>", heard.present(), Html.count(heard.intervals(), "interval"), FaultRecord.Availability.INTERVAL_MINUTES)),
+ replicaId.map(this::report));
     }
 
     private Html report(MemberStatus replicaId) {
@@ -143,7 +146,7 @@ final class ReplicaSection {
         return Html.of(
                 "<div class='report'><span class='claim'>own claim</span><span class='health {}'>{}</span><small>batch {}</small><small>head <code>{}</code></small><small>{}</small></div>",
                 replicaId.isReady() ? "good" : "warn",
-                replicaId.health().map(ReplicaSection::words),
+                replicaId.health().map(Html::words),
                 Html.number(report.sequence()),
                 report.chainHead().abbreviated(),
                 replicaId.address());
@@ -162,10 +165,6 @@ final class ReplicaSection {
                         .replacedBy()
                         .map(id -> "replaced by standby " + id)
                         .orElse("no longer a member"));
-    }
-
-    private static String words(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     private Stream<FaultRecord.Entry> entries() {

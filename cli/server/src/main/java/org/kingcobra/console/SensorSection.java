@@ -23,83 +23,105 @@ import org.kingcobra.fusion.service.SensorRecord;
 
 /** The sensor channels: the agreed value, its last rounds, and each sensor's score. */
 final class SensorSection {
-    private static final int CHANNELS_SHOWN = 4;
-    private static final int SENSORS_SHOWN = 5;
+    private static final int SHOWN = 6;
+    private static final List<String> COLUMNS = List.of("Channel", "Owner", "Last value", "Sensors");
 
-    /**
-     * The number of sensors shown for one channel, worst first. Anybody can open channels with 1,024 sensors, so the
-     * page needs a bound.
-     */
+    /** A channel can have 1,024 sensors. The overview shows this many, worst first. */
     private static final int SENSORS_MAX = 64;
 
-    private static final int WIDTH = 320;
-    private static final int HEIGHT = 56;
-
-    private final List<ChannelState> channels;
+    private final ServiceHealth health;
     private final KeyNames names;
-    private final Instant now;
 
-    SensorSection(List<ChannelState> channels, KeyNames names, Instant now) {
-        this.channels = channels;
+    SensorSection(ServiceHealth health, KeyNames names) {
+        this.health = health;
         this.names = names;
-        this.now = now;
     }
 
-    Section section() {
-        List<ChannelState> sorted = channels.stream()
-                .sorted(Comparator.<ChannelState, Boolean>comparing(channel ->
-                                !names.isTrusted(channel.sensors().config().owner()))
-                        .thenComparing(channel -> channel.sensors().records().stream()
-                                .noneMatch(record -> record.contract().isAlarmed())))
-                .toList();
+    Section section(List<ChannelSummary> all, List<ChannelState> charted) {
         return new Section(
                 "sensors",
                 "Sensors",
                 "An alarm silences a sensor in its channel until its score is 0 again. Only alarms in the authority's"
                         + " channels reach the court.",
-                channels.isEmpty()
-                        ? Html.of("<p class='none'>No channel is open.</p>")
-                        : Html.folded(
-                                "channels-more",
-                                sorted,
-                                CHANNELS_SHOWN,
-                                some -> Html.of(
-                                        "<div class='channels'>{}</div>",
-                                        some.stream().map(this::card))));
+                all.isEmpty()
+                        ? Html.none("No channel is open.")
+                        : Html.of(
+                                "<div class='channels'>{}</div>{}",
+                                charted.stream().map(this::card),
+                                Html.when(all.size() > charted.size(), "<h3>All channels <span>{}</span></h3>{}", all.size(), table(all))));
+    }
+
+    /** The channels that a key owns, and the charted ones in which it is a sensor or a bridge. */
+    Optional<Section> sectionOf(ClientId key, List<ChannelState> charted) {
+        List<String> fed = charted.stream()
+                .map(channel -> channel.sensors().config())
+                .filter(config -> config.rules().sensors().stream()
+                        .anyMatch(sensor -> sensor.key().equals(key) || sensor.id().equals(key)))
+                .map(FusionConfig::channel)
+                .toList();
+        return health.channels()
+                .map(all -> all.stream()
+                        .filter(channel -> channel.owner().equals(key) || fed.contains(channel.channel()))
+                        .toList())
+                .filter(own -> !own.isEmpty())
+                .map(own -> new Section(
+                        "channels", "Channels", "Those that it owns, and those in the overview's charts that it feeds.", table(own)));
+    }
+
+    private Html table(List<ChannelSummary> channels) {
+        List<List<Object>> rows = channels.stream()
+                .map(channel -> List.<Object>of(
+                        title(channel.channel()),
+                        names.of(channel.owner()),
+                        channel.lastFused().map(at -> Html.age(at, health.now())).orElse("none"),
+                        channel.sensors() + (channel.alarmed() > 0 ? ", " + channel.alarmed() + " alarmed" : "")))
+                .toList();
+        return Html.folded("channels-more", rows, SHOWN, some -> Html.table(COLUMNS, some));
+    }
+
+    private Html title(String name) {
+        boolean isStale = health.channels().orElse(List.of()).stream()
+                .anyMatch(channel -> channel.channel().equals(name) && health.isStale(channel));
+        return Html.of(
+                "{}{}", names.link(ChannelPage.path(name), name), Html.when(isStale, " <b class='badge attention'>stale</b>"));
     }
 
     private Html card(ChannelState channel) {
         FusionConfig config = channel.sensors().config();
+        return Html.of(
+                "<div class='card channel' id='channel-{}'><div><h3>{}</h3><small>{}</small>{}</div><div>{}</div></div>\n",
+                config.channel(),
+                title(config.channel()),
+                setting(config),
+                values(channel),
+                sensors(channel, SHOWN, SENSORS_MAX));
+    }
+
+    Html setting(FusionConfig config) {
+        return Html.of(
+                "{}, of which {} may be faulty; owner {}",
+                Html.count(config.rules().sensors().size(), "sensor"), config.rules().tau(), names.of(config.owner()));
+    }
+
+    Html sensors(ChannelState channel, int shown, int most) {
+        FusionConfig config = channel.sensors().config();
         List<SensorRecord> records = channel.sensors().records();
-        List<Integer> worstFirst = IntStream.range(0, records.size())
+        List<Html> worstFirst = IntStream.range(0, records.size())
                 .boxed()
                 .sorted(Comparator.<Integer, Boolean>comparing(
                                 index -> !records.get(index).contract().isAlarmed())
                         .thenComparing(index -> -records.get(index).contract().score()))
-                .limit(SENSORS_MAX)
+                .limit(most)
+                .map(index -> sensor(config.sensor(index), records.get(index)))
                 .toList();
         return Html.of(
-                "<div class='card channel' id='channel-{}'><div><h3>{}</h3><small>{}, of which {} may be faulty; owner {}</small>{}{}{}{}</div><div>{}{}</div></div>\n",
-                config.channel(),
-                config.channel(),
-                Html.count(records.size(), "sensor"),
-                config.rules().tau(),
-                names.of(config.owner()),
-                Html.when(channel.readAt().isBefore(now), "<small>as of {}</small>", channel.readAt()),
-                value(channel),
-                band(channel.rounds(), config.epoch()),
+                "{}{}{}",
                 Html.when(
                         channel.sensors().isTauExceeded(),
                         "<p class='todo'>More sensors are alarmed than may be faulty. The owner should raise tau or widen the intervals.</p>"),
                 Html.folded(
-                        "sensors-of-" + config.channel(),
-                        worstFirst,
-                        SENSORS_SHOWN,
-                        some -> Html.of(
-                                "<ul>{}</ul>",
-                                some.stream().map(index -> sensor(config.sensor(index), records.get(index))))),
-                Html.when(
-                        records.size() > SENSORS_MAX, "<small>These are the {} highest scores.</small>", SENSORS_MAX));
+                        "sensors-of-" + config.channel(), worstFirst, shown, some -> Html.of("<ul class='sensors'>{}</ul>", some.stream())),
+                Html.when(records.size() > most, "<small>These are the {} highest scores.</small>", most));
     }
 
     private Html sensor(Sensor sensor, SensorRecord record) {
@@ -115,67 +137,44 @@ final class SensorSection {
                 Html.when(counts.omitted() > 0, ", silent in {}", Html.number(counts.omitted())));
     }
 
-    /** A round of earlier rules may have another unit, so it is not shown. */
-    private static Html value(ChannelState channel) {
-        FusionConfig config = channel.sensors().config();
-        Optional<ClosedRound> last =
-                Streams.findLast(channel.rounds().stream().filter(round -> round.epoch() == config.epoch()));
-        if (last.isEmpty()) {
-            return Html.of("<p class='dim'>No round has closed under the present rules.</p>");
+    /** The newest result with its age, and the chart. */
+    Html values(ChannelState channel) {
+        if (channel.rounds().isEmpty()) {
+            return Html.of("<p class='value'><b>no value</b><small>There is no result under the present rules.</small></p>");
         }
-        ChannelRules.Unit unit = config.rules().unit();
-        if (last.get().result() instanceof FusionResult.Fused fused) {
-            return Html.of(
-                    "<p class='value'><b>{}</b> <bdi>{}</bdi><small>between {} and {} in round {}</small></p>",
-                    amount(fused.estimate().value(), unit),
-                    unit.name(),
-                    amount(fused.bounds().lo(), unit),
-                    amount(fused.bounds().hi(), unit),
-                    last.get().round());
-        }
-        return Html.of(
-                "<p class='value'><b>no value</b><small>round {}: {}</small></p>",
-                last.get().round(),
-                last.get().result().outcome().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        ChannelRules rules = channel.sensors().config().rules();
+        ChannelRules.Unit unit = rules.unit();
+        ClosedRound last = channel.rounds().get(0);
+        String age = Html.age(last.time(), health.now());
+        Html value = last.result() instanceof FusionResult.Fused fused
+                ? Html.of(
+                        "<b>{}</b> <bdi>{}</bdi><small>{}; bounds {}</small>",
+                        Html.number(unit.decimal(fused.estimate().value())), unit.name(), age, bounds(fused, unit))
+                : Html.of("<b>no value</b><small>{}: {}</small>", age, Html.words(last.result().outcome()));
+        return Html.of("<p class='value'>{}</p>{}", value, chart(channel.rounds(), rules));
     }
 
-    private static String amount(long value, ChannelRules.Unit unit) {
-        return BigDecimal.valueOf(value, unit.scale()).stripTrailingZeros().toPlainString();
+    static String bounds(FusionResult.Fused fused, ChannelRules.Unit unit) {
+        return Html.number(unit.decimal(fused.bounds().lo())) + " to " + Html.number(unit.decimal(fused.bounds().hi()));
     }
 
-    /** The agreed bounds and the estimate of each round. A round without a value leaves a gap. */
-    private static Html band(List<ClosedRound> rounds, long epoch) {
-        Map<Integer, FusionResult.Fused> fused = new TreeMap<>();
-        for (int i = 0; i < rounds.size(); i++) {
-            if (rounds.get(i).epoch() == epoch && rounds.get(i).result() instanceof FusionResult.Fused result) {
-                fused.put(i, result);
+    /** A period without a value leaves a gap. An owner may close rounds in any order. */
+    private static Html chart(List<ClosedRound> rounds, ChannelRules rules) {
+        ChannelRules.Unit unit = rules.unit();
+        List<TimeChart.Point> points = new ArrayList<>();
+        for (ClosedRound round : Lists.reverse(rounds)) {
+            if (round.result() instanceof FusionResult.Fused fused) {
+                points.add(new TimeChart.Point(
+                        round.time(),
+                        unit.decimal(fused.bounds().lo()),
+                        unit.decimal(fused.estimate().value()),
+                        unit.decimal(fused.bounds().hi())));
             }
         }
-        long low = fused.values().stream()
-                .mapToLong(each -> each.bounds().lo())
-                .min()
-                .orElse(0);
-        long high = fused.values().stream()
-                .mapToLong(each -> each.bounds().hi())
-                .max()
-                .orElse(0);
-        LongUnaryOperator y = value -> 2 + Math.round((HEIGHT - 4.0) * (high - value) / Math.max(1, high - low));
-        int step = WIDTH / Math.max(1, rounds.size());
-        return Html.when(
-                fused.size() > 1,
-                "<svg class='band' viewBox='0 0 {} {}' preserveAspectRatio='none' role='img' aria-label='The agreed bounds of the last rounds'>{}</svg>",
-                step * rounds.size(),
-                HEIGHT,
-                fused.entrySet().stream()
-                        .map(each -> Html.of(
-                                "<path d='M{},{}h{}V{}h-{}z'/><path class='estimate' d='M{},{}h{}'/>",
-                                each.getKey() * step,
-                                y.applyAsLong(each.getValue().bounds().hi()),
-                                step,
-                                y.applyAsLong(each.getValue().bounds().lo()),
-                                step,
-                                each.getKey() * step,
-                                y.applyAsLong(each.getValue().estimate().value()),
-                                step)));
+        points.sort(Comparator.comparing(TimeChart.Point::at));
+        return TimeChart.of(
+                "Value and bounds" + (unit.name().isEmpty() ? "" : " in " + unit.name()),
+                points,
+                rules.closeRule().hasPeriod() ? rules.closeRule().period() : ChronoUnit.YEARS.getDuration());
     }
 }

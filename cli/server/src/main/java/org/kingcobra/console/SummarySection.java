@@ -31,6 +31,7 @@ final class SummarySection {
     private final List<Charged> replicas;
     private final List<Charged> proven;
     private final List<Charged> alarmed;
+    private final List<Charged> named;
 
     SummarySection(ConsoleSnapshot snapshot, KeyNames names) {
         this.snapshot = snapshot;
@@ -38,10 +39,20 @@ final class SummarySection {
         replicas = snapshot.replicas().map(SummarySection::convicted).orElse(List.of());
         proven = sentenced(EvidenceClass.PROOF);
         alarmed = sentenced(EvidenceClass.STATISTICAL);
+ named = snapshot.court().map(this::named).orElse(List.of());
     }
 
-    /** One sentence, or two if there are both proofs and alarms. */
+    /** One sentence each for proofs, suspensions and mere namings, if there are any. */
     List<String> headline() {
+        List<String> sentences = new ArrayList<>(sentences());
+        long count = named.stream().map(Charged::key).distinct().count();
+        if (count > 0) {
+            sentences.add(Html.count(count, "member") + (count == 1 ? " is" : " are") + " named on statistics.");
+        }
+        return sentences;
+    }
+
+    private List<String> sentences() {
         if (snapshot.readAt().isEmpty()) {
             return List.of("The group has not answered yet.");
         }
@@ -61,7 +72,7 @@ final class SummarySection {
     }
 
     Html html() {
-        boolean isCalm = replicas.isEmpty() && proven.isEmpty() && alarmed.isEmpty();
+        boolean isCalm = replicas.isEmpty() && proven.isEmpty() && alarmed.isEmpty() && named.isEmpty();
         Stream<Html> facts = Stream.concat(
                 Stream.of(new ReplicaSection(snapshot).health()),
                 Stream.concat(
@@ -73,11 +84,10 @@ final class SummarySection {
                                         Html.of("<a href='#cases'>{}</a>", CaseSection.count(court)))),
                         snapshot.readAt().stream().map(at -> Html.of("<span>as of {}</span>", at))));
         return Html.of(
-                "<section id='summary'><h1 class='{}'>{}</h1><p class='facts'>{}</p>{}</section>\n",
+                "<section id='summary'><h1 class='{}'>{}</h1><p class='facts'>{}</p>{}{}</section>\n",
                 isCalm && snapshot.readAt().isPresent() ? "calm" : "",
                 Html.joined(" ", headline().stream().map(sentence -> Html.of("<span>{}</span>", sentence))),
-                facts,
-                Html.when(snapshot.court().isPresent() || !isCalm, "<div class='kinds'>{}</div>", cards()));
+                facts, new WarningList(snapshot.health(), names).html(), Html.when(snapshot.court().isPresent() || !isCalm, "<div class='kinds'>{}</div>", cards()));
     }
 
     private Stream<Html> cards() {
@@ -89,7 +99,7 @@ final class SummarySection {
                 Stream.of(proof),
                 snapshot.court().stream()
                         .flatMap(court -> Stream.of(
-                                card(EvidenceStyle.STATISTICS, "suspended", alarmed),
+                                card(EvidenceStyle.STATISTICS, named.isEmpty() ? "suspended" : "suspended or named", Stream.concat(alarmed.stream(), named.stream()).toList()),
                                 card(EvidenceStyle.TESTIMONY, "lost a recent case", losers(court)))));
     }
 
@@ -117,7 +127,7 @@ final class SummarySection {
                 id,
                 offence,
                 Html.when(charged.size() > 1, " <span>{}</span>", Html.number(charged.size())),
-                Html.folded(
+                Html.capped(
                         id + "-more",
                         charged,
                         shown,
@@ -128,7 +138,7 @@ final class SummarySection {
         return Html.of(
                 "<li><a href='#{}'>{}<span class='why'>{}</span></a></li>",
                 charged.anchor,
-                names.of(charged.key),
+                names.unlinked(charged.key),
                 charged.reason);
     }
 
@@ -167,13 +177,26 @@ final class SummarySection {
         return List.copyOf(byVerdict.values());
     }
 
+    /** The arbiters and complainants with a standing alarm, which suspends nobody. */
+    private List<Charged> named(CourtState court) {
+        return court.members().stream()
+                .flatMap(member -> member.track().namedFor().stream()
+                        .map(offence -> court.convictions().stream()
+                                .filter(verdict -> verdict.accused().equals(member.key()) && verdict.offence().equals(offence))
+                                .findFirst()
+                                .map(verdict -> new Charged(member.key(), offence, reason(verdict), "verdict-" + verdict.number()))
+                                .orElseGet(() -> new Charged(
+                                        member.key(), offence, Html.of("its verdict is too old for this page"), "members"))))
+                .toList();
+    }
+
     private Html reason(Verdict verdict) {
         return Html.of(
                 "<bdi>{}</bdi>{}",
                 VerdictSection.gist(verdict),
                 verdict.victim()
                         .filter(victim -> verdict.ground() instanceof Verdict.Alarm)
-                        .map(victim -> Html.of(", against {}", names.of(victim))));
+                        .map(victim -> Html.of(", against {}", names.unlinked(victim))));
     }
 
     /** The keys that have lost some of the newest cases, most losses first. */

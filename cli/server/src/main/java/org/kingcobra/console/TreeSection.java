@@ -102,7 +102,7 @@ final class TreeSection {
                                 + Html.share((double) record.availability().qosMillionths() / Qos.MAX_MILLIONTHS)),
                 Html.when(below > 0, " · {} below", Html.number(below)),
                 Html.when(suspended > 0, ", {} suspended", Html.number(suspended)));
-        return below == 0
+        return below == 0 || position >= Html.LISTED_MAX / ReportingTree.FAN_OUT
                 ? Html.of("<div class='leaf'>{}</div>", line)
                 : Html.of(
                         "<details id='branch-{}'{}><summary>{}</summary>{}</details>",

@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import static org.kingcobra.console.Html.fact;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Lists;
@@ -66,7 +67,7 @@ final class VerdictSection {
         }
         Html body = verdicts.isEmpty() && convictions().isEmpty()
                 ? Html.of("<p class='none'>The group has passed no verdict.</p>")
-                : Html.of("{}{}", Arrays.stream(EvidenceStyle.values()).map(this::kind), lifts());
+                : Html.of("{}{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key -> true)), lifts());
         boolean isCut = snapshot.court()
                 .filter(court -> court.convictions().size() >= ConsoleReader.CONVICTIONS_MAX
                         || court.decisions().size() >= ConsoleReader.DECISIONS_MAX)
@@ -82,17 +83,24 @@ final class VerdictSection {
                 body));
     }
 
+    /** The verdicts of the snapshot in which a key is the accused. */
+    Optional<Section> sectionOf(ClientId key) {
+        return Optional.of(Html.of("{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key::equals))))
+                .filter(body -> !body.toString().isEmpty())
+                .map(body -> new Section("verdicts", "Verdicts", "The recent verdicts in which it was the accused.", body));
+    }
+
     private List<Conviction> convictions() {
         return Lists.reverse(snapshot.replicas().map(FaultRecord::convictions).orElse(List.of()));
     }
 
-    private Html kind(EvidenceStyle style) {
+    private Html kind(EvidenceStyle style, Predicate<ClientId> isShown) {
         List<Html> rows = Stream.concat(
                         convictions().stream()
-                                .filter(unused -> style == EvidenceStyle.PROOF)
+                                .filter(conviction -> style == EvidenceStyle.PROOF && isShown.test(conviction.key()))
                                 .map(this::conviction),
                         verdicts.stream()
-                                .filter(verdict -> EvidenceStyle.of(verdict.evidenceClass()) == style)
+                                .filter(verdict -> EvidenceStyle.of(verdict.evidenceClass()) == style && isShown.test(verdict.accused()))
                                 .map(this::verdict))
                 .toList();
         String id = "verdicts-" + style.cssClass();
@@ -111,7 +119,7 @@ final class VerdictSection {
         return Html.of(
                 "<details class='verdict' id='conviction-{}'><summary>{}<span>{}{}</span>{}</summary><dl>{}</dl></details>\n",
                 conviction.number(),
-                names.of(conviction.key()),
+                names.unlinked(conviction.key()),
                 conviction.describeOffence(),
                 Html.when(conviction.lift().isPresent(), " <span class='badge'>lifted</span>"),
                 conviction.time(),
@@ -130,21 +138,29 @@ final class VerdictSection {
                                 "conviction-" + conviction.number())));
     }
 
+    private boolean isLifted(Verdict verdict) {
+        return lifts.stream().anyMatch(lift -> lift.verdict() == verdict.number());
+    }
+
     private Html verdict(Verdict verdict) {
-        boolean isLifted = lifts.stream().anyMatch(lift -> lift.verdict() == verdict.number());
         return Html.of(
-                "<details class='verdict' id='verdict-{}'><summary>{}<span><b><bdi>{}</bdi></b>{} <span class='dim'>· <bdi>{}</bdi></span></span>{}</summary><dl>{}{}{}{}{}</dl></details>\n",
+                "<details class='verdict' id='verdict-{}'><summary>{}<span><b><bdi>{}</bdi></b>{} <span class='dim'>· <bdi>{}</bdi></span></span>{}</summary><dl>{}</dl></details>\n",
                 verdict.number(),
-                names.of(verdict.accused()),
+                names.unlinked(verdict.accused()),
                 verdict.offence(),
-                Html.when(isLifted, " <span class='badge'>lifted</span>"),
+                Html.when(isLifted(verdict), " <span class='badge'>lifted</span>"),
                 gist(verdict),
                 verdict.at(),
-                fact("Verdict", Html.of("#{} on {}", verdict.number(), key(verdict.accused()))),
+                facts(verdict));
+    }
+
+    Html facts(Verdict verdict) {
+        return Html.of("{}{}{}{}{}",
+                fact("Verdict", Html.of("{} on {}", names.link(CasePage.path(verdict.number()), "#" + verdict.number()), key(verdict.accused()))),
                 verdict.victim()
                         .map(victim -> fact(verdict.outcome().isPresent() ? "Claimant" : "Victim", names.of(victim))),
                 ground(verdict),
-                Html.when(verdict.outcome().isEmpty(), "{}", fact("Sentence", sentence(verdict, isLifted))),
+                Html.when(verdict.outcome().isEmpty(), "{}", fact("Sentence", sentence(verdict))),
                 receipt(ConsolePage.VERDICT_PATH + verdict.number(), "verdict-" + verdict.number()));
     }
 
@@ -158,7 +174,7 @@ final class VerdictSection {
         Verdict.Decision decision = (Verdict.Decision) verdict.ground();
         return switch (decision.outcome()) {
             case CONCEDED -> "conceded by the seller";
-            case DEFAULTED -> "not answered by the seller in time";
+            case UNJUDGED -> "claim stands: most arbiters cannot judge this type";
             case ABANDONED -> "abandoned by the buyer";
             case UPHELD -> "claim upheld" + tally(decision, Panel.Vote.UPHOLD);
             case REJECTED -> "claim rejected" + tally(decision, Panel.Vote.REJECT);
@@ -191,22 +207,26 @@ final class VerdictSection {
                     fact(
                             "Error",
                             Html.of(
-                                    "An honest key raises this alarm at most once in {} observations, on average. This assumes that its faults stay within the test's rate, and do not come in runs.",
+                                    "An honest key raises this alarm at most once in {} observations, on average.",
                                     String.format(
-                                            Locale.ROOT, "%,d", BigInteger.ONE.shiftLeft(alarm.thresholdBits())))));
+                                            Locale.ROOT, "%,d", BigInteger.ONE.shiftLeft(alarm.thresholdBits())))),
+ fact("Premise", Html.of("That bound holds only if <bdi>{}</bdi>.", alarm.premise())));
         }
         Verdict.Decision decision = (Verdict.Decision) verdict.ground();
-        Matter matter = decision.matter();
+        return Stream.concat(hearing(decision.matter(), decision.panels()), Stream.of(fact("Error", error(decision))));
+    }
+
+    /** What the arbiters see, and their votes so far. */
+    Stream<Html> hearing(Matter matter, List<Panel> panels) {
         return Streams.concat(
                 Stream.of(
                         fact("Subject", Html.quoted(matter.subject())),
                         fact(matter.type().isPresent() ? "Request" : "Evidence", bytes(matter.request()))),
                 matter.reply().stream().map(reply -> fact("Reply", bytes(reply))),
-                IntStream.range(0, decision.panels().size())
+                IntStream.range(0, panels.size())
                         .mapToObj(round -> fact(
                                 round == 0 ? "Panel" : "Appeal",
-                                votes(decision.panels().get(round)))),
-                Stream.of(fact("Error", error(decision))));
+                                votes(panels.get(round)))));
     }
 
     private static String error(Verdict.Decision decision) {
@@ -225,7 +245,7 @@ final class VerdictSection {
                 .forEach(ballot -> byVote.computeIfAbsent(
                                 ballot.vote()
                                         .map(vote -> vote.name().toLowerCase(Locale.ROOT))
-                                        .orElse("no vote"),
+                                        .orElse(ballot.seal().isPresent() ? "sealed" : "without a vote"),
                                 absent -> new ArrayList<>())
                         .add(ballot.arbiter()));
         return Html.of(
@@ -240,9 +260,11 @@ final class VerdictSection {
                                 names.list(vote.getValue()))));
     }
 
-    private Html sentence(Verdict verdict, boolean isLifted) {
-        if (isLifted) {
-            return Html.of("The authority has <a href='#lifts'>lifted</a> it.");
+    private Html sentence(Verdict verdict) {
+        if (isLifted(verdict)) {
+            return Html.of("The authority has <a href='{}#lifts'>lifted</a> it.", isLive ? "/" : "");
+        } else if (!verdict.suspends()) {
+            return Html.of("None. This alarm only names the key.");
         }
         return Optional.ofNullable(sentences.get(verdict.accused()))
                 .map(sentence -> Html.of("The key is suspended until {}.", sentence.until()))
@@ -266,21 +288,20 @@ final class VerdictSection {
 
     private Html lift(ClientId key, String anchor, String reason, Instant at) {
         return Html.of(
-                "<a class='lift' href='#{}'>{}<span>{}</span>{}</a>", anchor, names.of(key), Html.quoted(reason), at);
+                "<a class='lift' href='#{}'>{}<span>{}</span>{}</a>", anchor, names.unlinked(key), Html.quoted(reason), at);
     }
 
     private Html receipt(String path, String name) {
+        return isLive ? download(path, name) : Html.EMPTY;
+    }
+
+    static Html download(String path, String name) {
         String file = name + ProofFile.EXTENSION;
-        return Html.when(
-                isLive,
-                "{}",
-                fact(
-                        "Receipt",
+        return fact("Receipt",
                         Html.of(
                                 "<a class='button' href='{}' download='{}'>Download the receipt</a><small>Anybody can check it offline: <code>kingcobra verify {} --config group.yaml</code></small>",
                                 path,
-                                file,
-                                file)));
+                                file, file));
     }
 
     /** The start of the bytes, as text if they are text. */
@@ -295,11 +316,7 @@ final class VerdictSection {
                 Digest.of(bytes).abbreviated());
     }
 
-    private static Html key(ClientId key) {
-        return Html.of("<code>{}</code>", KeyNames.hex(key));
-    }
-
-    private static Html fact(String term, Object value) {
-        return Html.of("<dt>{}</dt><dd>{}</dd>", term, value);
+    private Html key(ClientId key) {
+        return names.link(KeyNames.path(key), Html.of("<code>{}</code>", KeyNames.hex(key)));
     }
 }

@@ -29,6 +29,7 @@ public final class KingCobra {
                     InitCommand.class,
                     ReplicaCommand.class,
                     StatusCommand.class,
+                    ConsoleCommand.class,
                     ClientCommand.class,
                     GatewayCommand.class,
                     TrustCommand.class,

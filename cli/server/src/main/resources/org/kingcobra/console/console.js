@@ -75,9 +75,10 @@ async function poll() {
   if (isPolling || document.hidden) return;
   isPolling = true;
   try {
-    const response = await fetch("/", {cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MILLIS)});
-    if (!response.ok) throw new Error(response.statusText);
-    update(new DOMParser().parseFromString(await response.text(), "text/html"));
+    const response = await fetch(location.href, {cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MILLIS)});
+    if (response.status === 503) markStale("The group does not answer. This page may be out of date.");
+    else if (!response.ok && response.status !== 404) throw new Error(response.statusText);
+    else update(new DOMParser().parseFromString(await response.text(), "text/html"));
   } catch {
     markStale("The console does not answer, so this page may be out of date. Check that 'kingcobra console' runs.");
   }

@@ -36,7 +36,7 @@ class ConsolePageTest {
     private static final Map<ClientId, String> NAMES = Map.of(ConsoleTown.key("alice"), "alice");
 
     private final ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
-    private final ConsoleTown town = new ConsoleTown(harness::client, NOW::toEpochMilli);
+    private final ConsoleTown town = new ConsoleTown(harness::client, () -> harness.agreedTimeMicros() / 1_000);
     private final ConsoleReader reader = new ConsoleReader(harness.client("reader"), NAMES, NAMES.keySet());
 
     @BeforeEach
@@ -49,15 +49,15 @@ class ConsolePageTest {
     }
 
     /** The markup from the element with one id up to that with another. */
-    private static String between(String page, String id, String nextId) {
+    static String between(String page, String id, String nextId) {
         return page.substring(page.indexOf("id='" + id + "'"), page.indexOf("id='" + nextId + "'"));
     }
 
-    private static void assertHas(String markup, String... parts) {
+    static void assertHas(String markup, String... parts) {
         Arrays.stream(parts).forEach(part -> assertTrue(markup.contains(part), () -> "no " + part + " in " + markup));
     }
 
-    private static void assertLacks(String markup, String... parts) {
+    static void assertLacks(String markup, String... parts) {
         Arrays.stream(parts).forEach(part -> assertFalse(markup.contains(part), () -> part + " in " + markup));
     }
 
@@ -70,7 +70,7 @@ class ConsolePageTest {
         assertHas(page(), "Nobody is convicted or suspended.");
 
         town.prove("forger", "forgery", "it signed two deeds");
-        town.cheatAndConcede("cheat", "alice", 6);
+        town.cheatUntilAlarmed("cheat");
         town.cheat("sloppy", "alice");
         assertHas(between(page(), "cases", "verdicts"), "sloppy", "the seller&#39;s answer");
         town.contest("sloppy");
@@ -82,8 +82,8 @@ class ConsolePageTest {
         assertHas(between(page, "statistics", "testimony"), "cheat", "6 of the last 6 observations were bad");
         assertLacks(between(page, "statistics", "testimony"), "forger", "sloppy");
         assertHas(between(page, "testimony", "replicas"), "sloppy", "lost 1 of 1 recent case");
-        assertHas(page, "once in 1,048,576 observations", "by 3 of 3 arbiters", "errs in at most 0.725 % of its cases");
-        assertLacks(page, "<script", "/receipts/");
+        assertHas(page, "That bound holds only if", "once in 1,048,576 observations", "by 3 of 3 arbiters", "errs in at most 0.725 % of its cases");
+        assertLacks(page, "<script", "/receipts/", "href='/", "<form");
     }
 
     @Test
@@ -125,7 +125,7 @@ class ConsolePageTest {
     void keysThatBeginAlikeShowMoreDigits() {
         ClientId one = new ClientId(ByteString.fromHex("0123456789a" + "0".repeat(53)));
         ClientId other = new ClientId(ByteString.fromHex("0123456789b" + "0".repeat(53)));
-        KeyNames names = new KeyNames(ConsoleSnapshot.unread(Digest.ZERO, Map.of(one, "x")));
+        KeyNames names = new KeyNames(ConsoleSnapshot.unread(Digest.ZERO, Map.of(one, "x")), false);
         assertEquals("0123456789b000", names.text(other));
     }
 
@@ -139,33 +139,31 @@ class ConsolePageTest {
         page();
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
         town.buy("bob", "alice");
-        town.measure("hall", List.of("s1", "s2", "s3", "s4"), 8);
+        town.openChannel("authority", "hall", "°C", Duration.ofMinutes(1));
+        for (int round = 0; round < 8; round++) {
+            town.measure("hall", 2_100, round < 4 ? 0 : 500);
+            harness.advance(Duration.ofMinutes(1));
+        }
         long sequence = harness.sequence();
         String page = page();
         assertEquals(ConsolePage.html(ConsoleSnapshot.read(harness.client("other"), NAMES, NOW), List.of()), page);
-        assertHas(page, "26 participants are proven corrupt. 1 other is", "2 payments · volume 20'");
+        assertHas(page, "26 participants are proven corrupt. 1 other is");
+ assertHas(between(page, "money", "advice"), "<b>620</b><small>minted", "data-label='Amount'>10<");
         assertHas(between(page, "sensors", "tree"), "statistics'>alarm", "missed 4 of 8");
         assertEquals(sequence, harness.sequence());
     }
 
     @Test
-    void aQuietGroupCostsTenQueries() {
+    void aQuietGroupCostsTwelveQueries() {
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
-        Client direct = harness.client("reader");
+        
         AtomicInteger queries = new AtomicInteger();
-        Client counting = (Client) Proxy.newProxyInstance(
-                Client.class.getClassLoader(), new Class<?>[] {Client.class}, (proxy, method, arguments) -> {
-                    if (method.isDefault()) {
-                        return InvocationHandler.invokeDefault(proxy, method, arguments);
-                    }
-                    queries.addAndGet(method.getName().equals("submitRead") ? 1 : 0);
-                    return method.invoke(direct, arguments);
-                });
-        ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
+        Client counting = ConsoleTown.counting(harness.client("reader"), queries);
+ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
         counted.read(NOW);
         queries.set(0);
         counted.read(NOW.plusSeconds(2));
-        assertEquals(10, queries.get());
+        assertEquals(12, queries.get());
     }
 
     @Test
@@ -181,14 +179,16 @@ class ConsolePageTest {
 
     @Test
     void aGroupThatHasNotAnsweredIsNotCalledClean() {
-        String page = ConsolePage.live(ConsoleSnapshot.unread(Digest.ZERO, NAMES), Optional.of("no quorum"));
+        ConsoleSite site = new ConsoleSite(harness.client("reader"), ConsoleSnapshot.unread(Digest.ZERO, NAMES), GroupActivity.NONE, Optional.of("no quorum"));
+        assertEquals(ConsoleSite.Outcome.UNAVAILABLE, site.page("/coin/1", Map.of()).outcome());
+        String page = site.page("/", Map.of()).html();
         assertHas(page, "class='stale'", "The group does not answer.", "no quorum");
         assertLacks(page, "Nobody is convicted", "no court");
     }
 
-    @Test
-    void oneReplicaCannotMakeUpTheHeadOrTheLeader() {
-        List<MemberStatus> statuses = IntStream.range(0, 4)
+    /** Replica 0 makes up its batch and its leader. */
+ private static GroupStatus status(long... envelopes) {
+ return new GroupStatus(IntStream.range(0, 4)
                 .mapToObj(id -> new MemberStatus(
                         id,
                         ConsoleTown.key("replica " + id),
@@ -206,13 +206,26 @@ class ConsolePageTest {
                                 NOW,
                                 Optional.empty(),
                                 List.of(),
-                                0,
-                                List.of(),
-                                new TreeMap<>())),
-                        ""))
-                .toList();
+                                0, envelopes[id], List.of(), new TreeMap<>())),
+                        "")).toList());
+    }
+
+    @Test
+    void oneReplicaCannotMakeUpTheRate() {
+        GroupActivity first = GroupActivity.NONE.withStatus(NOW, status(100, 200, 300, 400));
+        Instant later = NOW.plusSeconds(5);
+        for (long claim : List.of(Long.MIN_VALUE, 0L, 100L, Long.MAX_VALUE)) {
+            assertHas(first.withStatus(later, status(claim, 250, 350, 450)).html().toString(), "<b>10.0</b>");
+        }
+        // Two voters have restarted, or the console has not watched.
+        assertLacks(first.withStatus(later, status(9_999, 250, 0, 0)).html().toString(), "<svg");
+        assertLacks(first.withStatus(NOW.plusSeconds(60), status(150, 250, 350, 450)).html().toString(), "<svg");
+    }
+
+    @Test
+    void oneReplicaCannotMakeUpTheHeadOrTheLeader() {
         String page = ConsolePage.html(
-                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(new GroupStatus(statuses)), List.of());
+                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0)), List.of());
         String agreed = between(page, "replicas", "replica-0");
         assertHas(agreed, "follows replica 2", "at batch 7 is confirmed by 3 voters");
         assertLacks(agreed, "999");

@@ -1,5 +1,7 @@
 package org.kingcobra.console;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -66,7 +68,8 @@ public final class ConsoleTown {
     public static final String HOSTILE = "'\"><img src=//192.0.2.1/x onerror=document.title=1>\u202eecila";
 
     private static final TypeId GOODS = new TypeId(1);
-    private static final long PRICE = 10;
+    private static final List<String> SENSORS = List.of("door", "desk", "shelf", "window");
+ private static final long PRICE = 10;
     private static final ByteString GOOD = ByteString.copyFromUtf8("the forecast for Monday");
     private static final ByteString POOR = ByteString.copyFromUtf8("lorem ipsum");
     private static final Duration FRAME = Duration.ofMinutes(10);
@@ -76,7 +79,7 @@ public final class ConsoleTown {
     private final Map<String, Client> clients = new HashMap<>();
     private final Map<ClientId, Supplier<CompletableFuture<Integer>>> programs = new HashMap<>();
     private final Client authority;
-    private long messages;
+    private long orders;
 
     /** Asks {@link Witness} to convict a key. */
     public record Testify(ClientId key, String offence, String subject) implements Command<Done> {}
@@ -117,8 +120,8 @@ public final class ConsoleTown {
     }
 
     public void join(String name, String chosenName) {
-        authority.call(new Mint(100, 3, key(name)));
-        client(name).call(new Join(chosenName));
+        authority.call(new Mint(100, 6, key(name)));
+ client(name).call(new Join(chosenName, Optional.of(300L)));
     }
 
     public void prove(String name, String offence, String subject) {
@@ -146,19 +149,8 @@ public final class ConsoleTown {
     }
 
     public RequestId order(String buyer, String seller) {
-        CoinId coin = authority.call(new Mint(PRICE, 1, key(buyer))).first();
-        MessageId id = new MessageId(0, nowMillis.getAsLong(), ++messages);
-        return client(buyer)
-                .call(new PurchaseOrder(
-                        id,
-                        GOODS,
-                        Optional.of(key(seller)),
-                        PRICE,
-                        List.of(coin),
-                        0,
-                        ByteString.copyFromUtf8("Monday"),
-                        Optional.empty()))
-                .id();
+        authority.call(new Mint(PRICE, 1, key(buyer)));
+        return client(buyer).call(new Buy(GOODS, PRICE, "Monday, station " + ++orders, Optional.of(key(seller)), Optional.empty())).request();
     }
 
     public void buy(String buyer, String seller) {
@@ -180,10 +172,11 @@ public final class ConsoleTown {
         return litigant.dispute(request).join().orThrow();
     }
 
-    /** Six conceded disputes in a row raise an alarm. */
-    public void cheatAndConcede(String seller, String buyer, int times) {
-        for (int i = 0; i < times; i++) {
-            client(seller).call(new Concede(cheat(seller, buyer)));
+    /** Six conceded disputes of different members raise an alarm. */
+    public void cheatUntilAlarmed(String seller) {
+        for (int i = 0; i < 6; i++) {
+            join("buyer " + i, "buyer " + i);
+            client(seller).call(new Concede(cheat(seller, "buyer " + i)));
         }
     }
 
@@ -203,31 +196,35 @@ public final class ConsoleTown {
         } while (taken > 0);
     }
 
-    /** The authority's channel, whose last sensor reads 5 degrees too much in the last four rounds. */
-    public void measure(String channel, List<String> sensors, int rounds) {
-        FusionConfig config = authority.call(new CreateChannel(
-                channel,
-                new ChannelRules(
-                        new ChannelRules.Unit("°C", 2),
-                        sensors.stream()
-                                .map(name -> new Sensor(key(name), name))
-                                .toList(),
-                        1,
-                        ReadingLimits.ANY,
-                        Estimator.BI_MIDPOINT,
-                        CloseRule.WHEN_COMPLETE,
-                        0)));
-        for (int i = 0; i < sensors.size(); i++) {
-            List<Reading> readings = new ArrayList<>();
-            for (int round = 0; round < rounds; round++) {
-                long value = 2_100
-                        + Math.round(90 * Math.sin(round / 4.0))
-                        + 7L * i
-                        + (i == sensors.size() - 1 && round >= rounds - 4 ? 500 : 0);
-                readings.add(new Reading(round, value - 40, value + 40));
-            }
-            client(sensors.get(i)).call(new SubmitReadings(config, readings));
+    public void openChannel(String owner, String channel, String unit, Duration period) {
+        List<Sensor> sensors = SENSORS.stream().map(name -> new Sensor(key(name), name)).toList();
+        client(owner).call(new CreateChannel(
+                channel, ChannelRules.periodic(new ChannelRules.Unit(unit, 2), period, new BigDecimal("0.4"), 1, sensors)));
+    }
+
+    /** All sensors report a value now, in hundredths. The last one adds its error. */
+    public void measure(String channel, long value, long error) {
+        Instant now = Instant.ofEpochMilli(nowMillis.getAsLong());
+        for (String sensor : SENSORS) {
+            BigDecimal read = BigDecimal.valueOf(value + (sensor.equals("window") ? error : 0), 2);
+            client(sensor).call(new SubmitValues(channel, List.of(SensorValue.of(sensor, read).at(now))));
         }
+    }
+
+    public long pay(String payer, String payee, long amount, String reference) {
+        return client(payer).call(new Money.Pay(key(payee), amount, reference)).number();
+    }
+
+    /** A client that counts its queries. */
+    static Client counting(Client direct, AtomicInteger queries) {
+        return (Client) Proxy.newProxyInstance(
+                Client.class.getClassLoader(), new Class<?>[] {Client.class}, (proxy, method, arguments) -> {
+                    if (method.isDefault()) {
+                        return InvocationHandler.invokeDefault(proxy, method, arguments);
+                    }
+                    queries.addAndGet(method.getName().equals("submitRead") ? 1 : 0);
+                    return method.invoke(direct, arguments);
+                });
     }
 
     private static long micros(Duration duration) {

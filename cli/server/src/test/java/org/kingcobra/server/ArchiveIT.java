@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URI;
-import java.net.URL;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +92,7 @@ class ArchiveIT {
     }
 
     @Test
-    void aReplicaOfTheArchiveServesClientsAndMetrics() throws IOException, InterruptedException {
+    void aReplicaOfTheArchiveServesClientsMetricsAndTheConsole() throws IOException, InterruptedException {
         List<String> hosts = Splitter.on(',').splitToList(FreeHosts.of(2));
         output(kingcobra("init --dir . --replicas 1 --hosts " + hosts.get(0)));
         Process replica = kingcobra("replica --config group.yaml --id 0 --monitor " + hosts.get(1))
@@ -103,14 +103,29 @@ class ArchiveIT {
             assertEquals(
                     "minted=3 to=alice coins=1-3\n",
                     output(kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
-            URL metrics = URI.create("http://" + hosts.get(1) + "/metrics").toURL();
-            try (InputStream body = metrics.openConnection(Proxy.NO_PROXY).getInputStream()) {
-                String scraped = new String(body.readAllBytes(), StandardCharsets.UTF_8);
-                assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
-            }
+            String scraped = get("http://" + hosts.get(1) + "/metrics");
+            assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
+            checkConsole();
         } finally {
             replica.destroy();
             replica.waitFor();
+        }
+    }
+
+    private void checkConsole() throws IOException, InterruptedException {
+        Process console = kingcobra("console --config group.yaml --port 0").redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        try {
+            String url = String.valueOf(console.inputReader(StandardCharsets.UTF_8).readLine()).replaceFirst(".*(http\\S+).*", "$1");
+            Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> get(url).contains("<b>3</b><small>minted"));
+        } finally {
+            console.destroy();
+            console.waitFor();
+        }
+    }
+
+    private static String get(String url) throws IOException {
+        try (InputStream body = URI.create(url).toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 }

@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "console",
-        description = "Serves a live, read-only page on loopback with the group's state, its corrupt members and "
-                + "the evidence.",
+        description = "Serves live, read-only pages on loopback: the group's state, warnings, corrupt members, "
+                + "payments and sensors.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -49,6 +49,12 @@ public final class ConsoleCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "the port on 127.0.0.1; 0 picks a free one (default: 8035)")
     private int port = 8_035;
+
+    @Option(
+            names = "--monitor",
+            paramLabel = "HOST:PORT",
+            description = "serve the warnings on this address, as /metrics for Prometheus")
+    private Optional<String> monitor = Optional.empty();
 
     @Option(
             names = "--as",
@@ -81,9 +87,15 @@ public final class ConsoleCommand implements Callable<Integer> {
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
         Identity identity =
                 GroupFileOptions.checked(() -> reader.map(config::identity).orElseGet(Identities::generate));
+        Optional<InetSocketAddress> scraped = GroupFileOptions.checked(
+                () -> monitor.map(Address::parse).map(address -> new InetSocketAddress(address.host(), address.port())));
         try (Client client = Clients.connect(config, identity, options);
                 ConsoleFeed feed = new ConsoleFeed(client, config, seedKeys, Duration.ofSeconds(timeoutSeconds));
-                ConsoleServer server = new ConsoleServer(port, feed)) {
+                ConsoleServer server = new ConsoleServer(port, feed);
+                MonitorServer metrics = scraped.isPresent() ? new MonitorServer(scraped.get()) : null) {
+            if (metrics != null) {
+                metrics.watch(feed::health);
+            }
             PrintWriter out = spec.commandLine().getOut();
             out.print("The console is at " + server.url() + " until you press Ctrl-C.\n");
             out.flush();

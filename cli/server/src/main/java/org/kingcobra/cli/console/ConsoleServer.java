@@ -1,138 +1,111 @@
 package org.kingcobra.cli.console;
 
-import static java.net.HttpURLConnection.HTTP_BAD_METHOD;
-import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
-import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
-import static java.net.HttpURLConnection.HTTP_OK;
-import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import com.google.protobuf.ByteString;
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.RefusedException;
-import org.kingcobra.cli.UsageException;
-import org.kingcobra.console.ConsolePage;
+import com.google.common.net.InetAddresses;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 
 /**
- * Serves the page and its receipts on loopback. Any web site can make a browser call this address. So the server
+ * Serves the pages and their receipts on loopback. Any web site can make a browser call this address. So the server
  * refuses a foreign Host header, which stops DNS rebinding, and refuses cross-site requests.
  */
 final class ConsoleServer implements AutoCloseable {
-    private static final int THREADS = 8;
+    private static final int WORKERS = 8;
 
     /** Any port is accepted, because a tunnel may have another one. */
     private static final Pattern OWN_HOST =
             Pattern.compile("(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d{1,5})?", Pattern.CASE_INSENSITIVE);
 
-    private static final Pattern RECEIPT =
-            Pattern.compile("(" + ConsolePage.VERDICT_PATH + "|" + ConsolePage.CONVICTION_PATH + ")(\\d{1,18})");
-
-    private record Response(int status, String type, ByteString body) {
-        static Response text(int status, String message) {
-            return new Response(status, "text/plain; charset=utf-8", ByteString.copyFromUtf8(message + "\n"));
-        }
-    }
+    private static final Pattern RECEIPT = Pattern.compile("(" + ConsolePage.VERDICT_PATH + "|"
+            + ConsolePage.CONVICTION_PATH + "|" + ConsolePage.PAYMENT_PATH + ")(\\d{1,18})");
 
     private final ConsoleFeed feed;
-    private final HttpServer server;
-    private final ExecutorService threads = Executors.newFixedThreadPool(
-            THREADS,
-            new ThreadFactoryBuilder()
-                    .setDaemon(true)
-                    .setNameFormat("kingcobra-console-%d")
-                    .build());
+    private final HttpPort port;
 
     /** The port 0 takes a free one. */
     ConsoleServer(int port, ConsoleFeed feed) throws UsageException {
         this.feed = feed;
-        try {
-            server = HttpServer.create(
-                    new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port), 0);
-        } catch (IOException e) {
-            throw new UsageException(
-                    "cannot listen on port " + port + ": " + e.getMessage() + "; choose another --port");
-        }
-        server.setExecutor(threads);
-        server.createContext("/", this::handle);
-        server.start();
+        this.port = new HttpPort(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port), WORKERS, this::handle);
     }
 
     String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+        return "http://127.0.0.1:" + port.port() + "/";
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Response response = respond(exchange);
-            Headers headers = exchange.getResponseHeaders();
-            headers.set("Content-Type", response.type);
-            headers.set("Content-Security-Policy", ConsolePage.LIVE_POLICY + "; frame-ancestors 'none'");
-            headers.set("Cross-Origin-Resource-Policy", "same-origin");
-            headers.set("X-Content-Type-Options", "nosniff");
-            headers.set("Referrer-Policy", "no-referrer");
-            headers.set("Cache-Control", "no-store");
-            headers.set("Allow", "GET, HEAD");
-            if (exchange.getRequestMethod().equals("HEAD")) {
-                exchange.sendResponseHeaders(response.status, -1);
-            } else {
-                exchange.sendResponseHeaders(response.status, response.body.size());
-                response.body.writeTo(exchange.getResponseBody());
-            }
-        }
-    }
-
-    private Response respond(HttpExchange exchange) {
-        Headers headers = exchange.getRequestHeaders();
-        List<String> hosts = headers.getOrDefault("Host", List.of());
-        String path = exchange.getRequestURI().getRawPath();
-        if (hosts.size() != 1 || !OWN_HOST.matcher(hosts.get(0)).matches()) {
-            return Response.text(HTTP_FORBIDDEN, "the host is neither localhost nor 127.0.0.1: open " + url());
-        } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
-            return Response.text(HTTP_BAD_METHOD, "the console is read-only: use GET or HEAD");
-        }
-        boolean isForeign =
-                !List.of("same-origin", "none").containsAll(headers.getOrDefault("Sec-Fetch-Site", List.of()));
-        boolean isLinkToPage = path.equals("/") && "document".equals(headers.getFirst("Sec-Fetch-Dest"));
-        if (isForeign && !isLinkToPage) {
-            return Response.text(HTTP_FORBIDDEN, "cross-site requests are refused: open " + url());
-        }
-        return path.equals("/")
-                ? new Response(HTTP_OK, "text/html; charset=utf-8", ByteString.copyFromUtf8(feed.page()))
-                : receipt(path);
-    }
-
-    private Response receipt(String path) {
-        Matcher matcher = RECEIPT.matcher(path);
-        if (!matcher.matches()) {
-            return Response.text(HTTP_NOT_FOUND, "not found: open /, or the link of a receipt");
-        }
-        long number = Long.parseLong(matcher.group(2));
+    private FullHttpResponse handle(HttpRequest request) {
+        FullHttpResponse response;
         try {
-            return (path.startsWith(ConsolePage.VERDICT_PATH)
-                            ? feed.verdictReceipt(number)
-                            : feed.convictionProof(number))
-                    .map(file -> new Response(HTTP_OK, "application/cbor", file))
-                    .orElse(Response.text(HTTP_NOT_FOUND, "the group keeps no verdict of that number"));
+            response = respond(request);
         } catch (ClientException | CompletionException | RefusedException e) {
-            return Response.text(HTTP_UNAVAILABLE, "the group returned no receipt; try again: " + OnDemand.describe(e));
+            response = text(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    "The group does not answer; try again. " + OnDemand.describe(e));
         }
+        response.headers()
+                .set("Content-Security-Policy", ConsolePage.LIVE_POLICY + "; frame-ancestors 'none'")
+                .set("Cross-Origin-Resource-Policy", "same-origin")
+                .set("X-Content-Type-Options", "nosniff")
+                .set("Referrer-Policy", "no-referrer")
+                .set("Cache-Control", "no-store")
+                .set("Allow", "GET, HEAD");
+        return response;
+    }
+
+    private FullHttpResponse respond(HttpRequest request) {
+        HttpHeaders headers = request.headers();
+        List<String> hosts = headers.getAll("Host");
+        if (hosts.size() != 1 || !OWN_HOST.matcher(hosts.get(0)).matches()) {
+            return text(HttpResponseStatus.FORBIDDEN, "the host is neither localhost nor 127.0.0.1: open " + url());
+        } else if (!List.of(HttpMethod.GET, HttpMethod.HEAD).contains(request.method())) {
+            return text(HttpResponseStatus.METHOD_NOT_ALLOWED, "the console is read-only: use GET or HEAD");
+        }
+        QueryStringDecoder address = new QueryStringDecoder(request.uri());
+        Matcher receipt = RECEIPT.matcher(address.rawPath());
+        boolean isForeign = !List.of("same-origin", "none").containsAll(headers.getAll("Sec-Fetch-Site"));
+        boolean isLinkToPage = !receipt.matches() && "document".equals(headers.get("Sec-Fetch-Dest"));
+        if (isForeign && !isLinkToPage) {
+            return text(HttpResponseStatus.FORBIDDEN, "cross-site requests are refused: open " + url());
+        }
+        return receipt.matches() ? receipt(receipt.group(1), Long.parseLong(receipt.group(2))) : page(address);
+    }
+
+    private FullHttpResponse page(QueryStringDecoder address) {
+        Map<String, String> parameters;
+        try {
+            parameters = Maps.transformValues(address.parameters(), values -> values.get(0));
+        } catch (IllegalArgumentException e) {
+            return text(HttpResponseStatus.BAD_REQUEST, "the address has a malformed % escape: open " + url());
+        }
+        ConsoleSite.Page page = feed.page(address.rawPath(), parameters);
+        HttpResponseStatus status =
+                switch (page.outcome()) {
+                    case FOUND -> HttpResponseStatus.OK;
+                    case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+                    case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+                };
+        return HttpPort.response(status, "text/html; charset=utf-8", page.html().getBytes(UTF_8));
+    }
+
+    private FullHttpResponse receipt(String path, long number) {
+        Optional<ByteString> file =
+                switch (path) {
+                    case ConsolePage.VERDICT_PATH -> feed.receipt(new LookUpVerdict(number));
+                    case ConsolePage.PAYMENT_PATH -> feed.receipt(new PaymentOf(number));
+                    default -> feed.convictionProof(number);
+                };
+        return file.map(bytes -> HttpPort.response(HttpResponseStatus.OK, "application/cbor", bytes.toByteArray()))
+                .orElseGet(() -> text(HttpResponseStatus.NOT_FOUND, "the group keeps no record of that number"));
+    }
+
+    private static FullHttpResponse text(HttpResponseStatus status, String message) {
+        return HttpPort.text(status, message + "\n");
     }
 
     @Override
     public void close() {
-        server.stop(0);
-        threads.shutdownNow();
+        port.close();
     }
 }

@@ -24,7 +24,12 @@ final class OnDemand<T> {
      * @param value the result of the last read that succeeded
      * @param problem why the value may be out of date: the last read has failed, or none has ended for too long
      */
-    record Latest<T>(Optional<T> value, Optional<String> problem) {}
+    record Latest<T>(Optional<T> value, Optional<String> problem) {
+        /** The value, unless it may be out of date. */
+        Optional<T> current() {
+            return value.filter(unused -> problem.isEmpty());
+        }
+    }
 
     /**
      * @param pause the least time between two reads

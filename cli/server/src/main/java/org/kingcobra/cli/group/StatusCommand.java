@@ -123,7 +123,7 @@ public final class StatusCommand implements Callable<Integer> {
                     .filter(conviction -> conviction.lift().isEmpty())
                     .forEach(conviction -> notes.add(ConvictionsCommand.summary(record, conviction) + "."));
             record.advice().ifPresent(notes::add);
-            notes.addAll(CourtLines.read(client, config.clients(), Instant.now()));
+            notes.addAll(WarningLines.read(client, config, Instant.now()));
             return Optional.of(record);
         } catch (ClientNotPermittedException e) {
             notes.add("Convictions are not shown, because the group serves only listed clients: name a key with --as.");

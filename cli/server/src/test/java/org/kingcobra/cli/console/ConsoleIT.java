@@ -1,5 +1,6 @@
 package org.kingcobra.cli.console;
 
+import org.openqa.selenium.Keys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -83,6 +84,7 @@ class ConsoleIT {
     private ConsoleTown town;
     private Thread console;
     private URI url;
+ private URI monitor;
     private ChromeDriver browser;
 
     @BeforeAll
@@ -110,9 +112,14 @@ class ConsoleIT {
         town.join("alice", "alice");
         town.join("mallory", ConsoleTown.HOSTILE);
 
-        StringWriter out = new StringWriter();
-        PrintWriter writer = new PrintWriter(out);
-        console = new Thread(() -> Tools.COMMANDS.run(writer, writer, "console", "--config=" + file, "--port=0"));
+        town.openChannel("alice", "hall", "°C", Duration.ofSeconds(1));
+        await("a fused value", () -> {
+            town.measure("hall", 2_150, 0);
+            return town.client("alice").call(new GetSummaries()).get(0).lastFused().isPresent();
+        });
+
+        monitor = URI.create("http://" + FreeHosts.of(1));
+ StringWriter out = new StringWriter(); PrintWriter writer = new PrintWriter(out); console = new Thread(() -> KingCobra.COMMANDS.run(writer, writer, "console", "--config=" + file, "--port=0", "--monitor=" + monitor.getAuthority()));
         console.start();
         await("the console's first line", () -> out.toString().contains("\n"));
         Matcher address = Pattern.compile("http://\\S+").matcher(out.toString());
@@ -144,7 +151,9 @@ class ConsoleIT {
         assertEquals(200, status("HEAD /", "Host: localhost:1"));
         assertEquals(403, status("GET /", "Host: localhost.example.org"));
         assertEquals(403, status("GET /"));
-        assertEquals(405, status("POST /", own));
+        assertEquals(400, status("GET /search?q=%zz", own));
+ assertEquals(403, status("GET /coin/1", own, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: image"));
+ assertEquals(405, status("POST /", own));
         assertEquals(
                 403, status("GET /receipts/verdict/1", own, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: document"));
         assertEquals(403, status("GET /", own, "Sec-Fetch-Site: same-site", "Sec-Fetch-Dest: image"));
@@ -154,11 +163,15 @@ class ConsoleIT {
     }
 
     private int status(String request, String... headers) throws IOException {
-        try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+        return Integer.parseInt(exchange(url, request, headers).substring(9, 12));
+    }
+
+    private static String exchange(URI server, String request, String... headers) throws IOException {
+        try (Socket socket = new Socket(server.getHost(), server.getPort())) {
             String lines = Stream.of(headers).map(header -> header + "\r\n").collect(Collectors.joining());
             socket.getOutputStream()
                     .write((request + " HTTP/1.1\r\n" + lines + "Connection: close\r\n\r\n").getBytes(UTF_8));
-            return Integer.parseInt(new String(socket.getInputStream().readAllBytes(), UTF_8).substring(9, 12));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }
 
@@ -200,7 +213,10 @@ class ConsoleIT {
             resize(400);
             assertEquals(400L, script("return document.documentElement.scrollWidth"));
             checkIsolation();
-            checkStaleness();
+ checkMoneyPages();
+ checkWarningsAndCharts();
+ checkCasePage();
+ checkStaleness();
         } finally {
             browser.quit();
         }
@@ -235,10 +251,73 @@ class ConsoleIT {
                                 + "new Image().src = 'http://127.0.0.1:1/'"));
     }
 
+    private void checkMoneyPages() throws IOException {
+        long payment = town.pay("alice", "mallory", 30, "invoice 17");
+        browser.findElement(By.id("query")).sendKeys("alice", Keys.ENTER);
+        awaitPage("#hits", "alice");
+        click(".hit");
+        awaitPage(".figures", "270balance");
+        click("a[href='/payment/" + payment + "']");
+        awaitPage("h1", "paid 30 to");
+        Reply reply = assertInstanceOf(Proven.Answered.class, download("#subject")).reply();
+        assertEquals(30, NamedRequest.answer(new PaymentOf(payment), reply).orThrow().amount());
+        click(".chips a");
+        awaitPage("#trail", "<img src=");
+    }
+
+    private void checkWarningsAndCharts() {
+        town.openMarket();
+        town.client("authority").call(new Enrol(ConsoleTown.key("arbiter")));
+        click(".brand a");
+        awaitText("#silent-arbiter", "never seen");
+        awaitText("#type-without-sellers", "forecast");
+        awaitText("#rate figcaption", "envelopes/s");
+        awaitText("#latency figcaption", "in ms");
+        awaitPage("#stale-channel", "hall: last value");
+        awaitMetric("kingcobra_service_warnings{kind=\"stale_channel\",owner=\"named\"} 1.0");
+        click("#stale-channel a");
+        awaitPage("#subject .axis", "21.4");
+        awaitText("#subject .value", " ago");
+    }
+
+    /** The page follows the case to its verdict, and keeps what the reader is typing. */
+    private void checkCasePage() {
+        town.join("seller", "seller");
+        town.offer("seller");
+        long number = town.cheat("seller", "alice");
+        browser.get(url + "case/" + number);
+        awaitPage(".steps [aria-current=step]", "answer");
+        browser.findElement(By.id("query")).sendKeys("half a na");
+        town.client("seller").call(new Concede(number));
+        awaitPage("#subject dl", "conceded by the seller");
+        assertEquals("half a na", script("return document.activeElement.value"));
+    }
+
+    /** Also checks that the page fits both widths, and has made no element of a name. */
+    private void awaitPage(String selector, String text) {
+        awaitText(selector, text);
+        for (int width : List.of(400, 1_280)) {
+            resize(width);
+            assertEquals(List.of((long) width, 0L), script("return [document.documentElement.scrollWidth, document.images.length]"));
+        }
+    }
+
+    private void awaitMetric(String line) {
+        await(line, () -> exchange(monitor, "GET /metrics").contains(line));
+    }
+
+    private void click(String selector) {
+        browser.findElement(By.cssSelector(selector)).click();
+    }
+
     private void checkStaleness() throws InterruptedException {
         replicas.forEach(ReplicaServer::close);
+        awaitMetric("kingcobra_services_readable 0.0");
         awaitText(".stale #banner", "The group does not answer.");
+        awaitText("#subject dl", "conceded by the seller");
+        click(".brand a");
         awaitText("h1", "1 replica and 7 participants are proven corrupt.");
+        awaitText(".stale #banner", "The group does not answer.");
         console.interrupt();
         console.join();
         awaitText(".stale #banner", "The console does not answer");
@@ -252,7 +331,7 @@ class ConsoleIT {
         await("the file " + file, () -> Files.exists(file) && Files.size(file) > 0);
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out);
-        int status = Tools.COMMANDS.run(
+        int status = KingCobra.COMMANDS.run(
                 writer, writer, "verify", file.toString(), "--config=" + folder.resolve(GroupConfig.FILE_NAME));
         assertEquals(ExitCode.OK, status, out::toString);
         return ProofFile.verify(ByteString.copyFrom(Files.readAllBytes(file)), config.chain())
@@ -261,11 +340,11 @@ class ConsoleIT {
 
     /** Both programs are named, so Selenium downloads nothing. */
     private ChromeDriver openBrowser() {
-        Optional<File> chromium = onPath("chromium").or(() -> onPath("chromium-browser"));
+        Optional<File> chromium = onPath("chromium-headless-shell").or(() -> onPath("chromium")).or(() -> onPath("chromium-browser"));
         Optional<File> driver = onPath("chromedriver");
         assumeTrue(
                 chromium.isPresent() && driver.isPresent(),
-                "the browser test needs chromium and chromedriver on the PATH; Debian has the package chromium-driver");
+                "the browser test needs chromium and chromedriver on the PATH; .ci/run installs them");
         LoggingPreferences logs = new LoggingPreferences();
         logs.enable(LogType.PERFORMANCE, Level.ALL);
         logs.enable(LogType.BROWSER, Level.WARNING);

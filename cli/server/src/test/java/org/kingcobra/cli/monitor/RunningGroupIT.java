@@ -111,7 +111,8 @@ class RunningGroupIT {
             String scraped = get(monitor, "/metrics");
             assertEquals(
                     Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));
-            assertNamesAreReal(scraped);
+            ServiceHealth services = ConsoleSnapshot.unread(Digest.ZERO, Map.of()).health();
+ assertNamesAreReal(scraped + "\n" + ServiceMeters.scrape(Optional.of(services)));
 
             replicas.get(0).close();
             assertEquals("30\n", run("client balance bob").out());

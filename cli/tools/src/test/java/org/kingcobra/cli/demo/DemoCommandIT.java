@@ -61,7 +61,7 @@ class DemoCommandIT {
             pages.add(Files.readString(file));
         }
         assertEquals(pages.get(0), pages.get(1));
-        for (String part : List.of("<td data-label='Recall'>100 %</td>", "<section id='verdicts'>", "seller-0")) {
+        for (String part : List.of("<td data-label='Recall'>100 %</td>", "<section id='verdicts'>", " payments · volume ", "seller-0")) {
             assertTrue(pages.get(0).contains(part), part);
         }
     }

@@ -1,0 +1,27 @@
+package org.kingcobra.console;
+
+/** Queries for something that may not exist. */
+final class Lookups {
+    private static final List<Enum<?>> ABSENT = List.of(
+            CoreStatus.UNKNOWN_REQUEST,
+            CoreStatus.UNKNOWN_SERVICE,
+            FusionStatus.UNKNOWN_CHANNEL,
+            CourtStatus.CASE_UNKNOWN,
+            CourtStatus.VERDICT_UNKNOWN,
+            LedgerStatus.COIN_UNKNOWN,
+            LedgerStatus.PAYMENT_UNKNOWN);
+
+    private Lookups() {}
+
+    /** It is empty if the group lacks the service or the record. Any other refusal is thrown. */
+    static <R> Optional<R> find(Client client, Query<R> query) {
+        try {
+            return Optional.of(client.call(query));
+        } catch (RefusedException e) {
+            if (ABSENT.stream().noneMatch(e::is)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+}
