@@ -1,5 +1,7 @@
 package org.kingcobra.court;
 
+import org.kingcobra.mac.Ledger;
+
 import java.time.Duration;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
@@ -29,8 +31,21 @@ final class Treasury {
     }
 
     /** Takes an amount from the command's client, or refuses as the ledger does. */
-    void collect(long amount, Invocation call) {
-        call.call(new Money.Pay(ACCOUNT, amount));
+    void collect(long amount, String reference, Invocation call) {
+        call.call(new Money.Pay(ACCOUNT, amount, reference));
+    }
+
+    /** Takes as much of an amount as a party's free coins allow, and returns that. */
+    long collectUpTo(ClientId party, long amountMax, String reference, Invocation call) {
+        long amount = Math.min(amountMax, call.service(Ledger.class).balance(party));
+        try {
+            if (amount > 0) {
+                call.call(new Money.PayFor(party, new Money.Pay(ACCOUNT, amount, reference)));
+            }
+            return amount;
+        } catch (RefusedException notNow) {
+            return 0;
+        }
     }
 
     void pay(ClientId payee, long amount, Invocation call) {

@@ -1,5 +1,9 @@
 package org.kingcobra.request;
 
+import java.time.temporal.ChronoUnit;
+import java.time.Duration;
+import org.kingcobra.mac.Money;
+
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
@@ -47,22 +51,22 @@ final class Payments {
     }
 
     /**
-     * Puts the buyer's coins into escrow. Refuses unless they are worth exactly the price and the ledger locks them.
+     * Puts the price into escrow, or refuses. Named coins must be worth exactly the price. Without them the ledger makes change,
+     * and waits a day longer, so that the market notices the deadline first and can pass the order on.
      */
     static void hold(Invocation call, RequestId id, RequestTerms terms, List<CoinId> coins) {
-        Ledger ledger = call.service(Ledger.class);
-        long worth = 0;
-        for (CoinId coin : coins) {
-            worth = Math.addExact(worth, ledger.value(coin)); // The limit on denominations prevents an overflow.
-        }
-        call.require(worth == terms.price(), MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth);
+        long disputeMicros = terms.typeTerms().isDisputable() ? terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX : 0;
+        long endMicros = terms.deadlineMicros() + disputeMicros;
         if (!coins.isEmpty()) {
-            long disputeMicros = terms.typeTerms().isDisputable()
-                    ? terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX
-                    : 0;
-            LedgerStatus held = ledger.hold(
-                    escrow(id), id.buyer(), terms.provider(), coins, terms.deadlineMicros() + disputeMicros);
+            Ledger ledger = call.service(Ledger.class);
+            long worth = coins.stream().mapToLong(ledger::value).reduce(0, Math::addExact);
+            call.require(worth == terms.price(), MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth);
+            LedgerStatus held = ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, endMicros);
             call.require(held.isDone(), MarketStatus.PAYMENT_NOT_HELD, held.name());
+        } else if (terms.price() > 0) {
+            Duration timeout = Duration.of(endMicros + MarketLimits.DAY_MICROS - call.nowMicros(), ChronoUnit.MICROS);
+            call.call(new Money.HoldFor(id.buyer(),
+                    new Money.Hold(terms.provider(), terms.price(), timeout, "order " + id.message(), Optional.of(escrow(id).name()))));
         }
     }
 

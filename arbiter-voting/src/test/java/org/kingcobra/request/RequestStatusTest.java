@@ -110,7 +110,7 @@ class RequestStatusTest {
     void theCoinsMustBeWorthThePriceExactly() {
         bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(1, 2))));
         bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(1, 4))));
-        bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, List.of())));
+        bench.refused(MarketStatus.PRICE_IS_NOT_THE_QUOTE, () -> bella.request(to(SALLY.id(), 29, 0, List.of())));
         bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(900, 3))));
     }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.request;
 
+import org.kingcobra.mac.LedgerStatus;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -89,7 +91,7 @@ class TypedMarketTest {
         bench.refused(MarketStatus.NOT_OFFERED, () -> buyer.buy(WEATHER, CHENNAI, 39));
         assertEquals(0, now(buyer.buy(WEATHER, CHENNAI, 40)).orThrow().celsius());
         assertEquals(30, bench.balance(BELLA));
-        bench.refused(TypedMarket.Refusal.NO_EXACT_COINS, () -> buyer.buy(WEATHER, CHENNAI, 40));
+        bench.refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> buyer.buy(WEATHER, CHENNAI, 40));
     }
 
     @Test

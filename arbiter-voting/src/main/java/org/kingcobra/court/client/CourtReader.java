@@ -1,5 +1,9 @@
 package org.kingcobra.court.client;
 
+import org.kingcobra.request.MarketCommands;
+import org.kingcobra.court.CourtCommands;
+import org.kingcobra.bft.Standing;
+
 import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +44,11 @@ public final class CourtReader {
     public List<MemberRecord> members() {
         return pages(
                 CourtLimits.LISTED_MEMBERS, Integer.MAX_VALUE, last -> new ListMembers(last.map(MemberRecord::key)));
+    }
+
+    /** Whether a member in good standing offers a type. */
+    public boolean hasSeller(MarketCommands.TypeSupply type) {
+        return type.providers().stream().anyMatch(key -> client.call(new CourtCommands.LookUpMember(key)).standing() == Standing.GOOD);
     }
 
     /** The oldest open cases. */

@@ -1,5 +1,7 @@
 package org.kingcobra.workload.market;
 
+import org.kingcobra.request.MarketEvents;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
@@ -125,7 +127,7 @@ final class MarketInvariants implements Check {
                 .map(Deal::coins)
                 .flatMap(List::stream)
                 .mapToLong(ledger::value)
-                .sum();
+                .sum() + known.model().routing().escrowed(known.model().nowMicros());
         long escrowed = ledger.supply().escrowed();
         if (escrowed != promised) {
             add(
@@ -147,7 +149,11 @@ final class MarketInvariants implements Check {
     private void hear(Execution.Answer leaf) {
         String topic = leaf.topic().orElse("");
         if (topic.equals(NamedRequest.topic(Verdict.class, ""))) {
-            event(leaf, Verdict.class).ifPresent(known.model().court()::heard);
+            event(leaf, Verdict.class).ifPresent(known.model()::heard);
+        } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestOpened.class, ""))) {
+            event(leaf, MarketEvents.RequestOpened.class).ifPresent(known.model()::heard);
+        } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestClosed.class, ""))) {
+            event(leaf, MarketEvents.RequestClosed.class).ifPresent(closed -> known.model().routing().closed(closed.request()));
         } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
             event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
         }

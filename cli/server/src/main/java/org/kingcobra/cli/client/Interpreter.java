@@ -1,5 +1,7 @@
 package org.kingcobra.cli.client;
 
+import org.kingcobra.request.MarketCommands.Trade;
+import org.kingcobra.request.MarketCommands.Buy;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Enums;
@@ -68,7 +70,7 @@ final class Interpreter {
     private final FusionVerbs fusion;
     private final CourtVerbs court;
     private final TypedVerbs typed;
-    private final AtomicLong requests = new AtomicLong();
+    
 
     Interpreter(Client client, Identity identity, AddressBook names, LongSupplier clockMillis) {
         this.client = client;
@@ -126,7 +128,8 @@ final class Interpreter {
                         .limit(MarketLimits.LISTED_OFFERS)
                         .map(this::row)
                         .collect(Collectors.joining("\n")));
-            case REQUEST -> request(words);
+            case REQUEST -> request(Optional.empty(), words);
+            case REQUEST_FROM -> request(Optional.of(names.key(words.get(0))), words.subList(1, words.size()));
             case REPLY -> reply(lookUp(words), words.get(1));
             case SHOW -> show(lookUp(words));
             case JOIN, LEAVE, ACCEPT, DISPUTE, CONTEST, CONCEDE, APPEAL, CITE, ENROL, DISMISS, LIFT ->
@@ -157,13 +160,13 @@ final class Interpreter {
     }
 
     /** The text that a successful reply adds to the text of its plan. */
-    private static String result(Verb verb, Reply reply) {
+    private String result(Verb verb, Reply reply) {
         return switch (verb) {
             case MINT -> " coins=" + minted(reply);
             case DISPUTE ->
                 "case=" + Answer.of(reply, RecordCodec.of(Long.class)).orThrow();
-            case LEAVE ->
-                "bond-returns="
+            case REQUEST, REQUEST_FROM -> ordered(reply);
+            case LEAVE -> "bond-returns="
                         + Answer.of(reply, RecordCodec.of(Instant.class)).orThrow();
             case EXECUTE, READ -> SafeText.json(reply.result());
             default -> "";
@@ -272,20 +275,13 @@ final class Interpreter {
                 + " seconds=" + offer.leastTimeFrameMicros() / MarketLimits.SECOND_MICROS;
     }
 
-    private Plan request(List<String> words) {
-        long priceMax = number("a price", words.get(1), 0);
-        ServiceOffer offer = offers(type(words))
-                .filter(one -> one.price() <= priceMax && !one.provider().equals(client.id()))
-                .findFirst()
-                .orElseThrow(() -> new RefusedException("NOT_OFFERED nobody else offers it for at most " + priceMax));
-        // Each request is a boot of its own, so a gateway that runs for months stays above the market's floor of ids.
-        MessageId message = new MessageId(
-                client.id().key().asReadOnlyByteBuffer().getInt(), clockMillis.getAsLong(), requests.incrementAndGet());
-        List<CoinId> coins = coinsWorth(offer.price()).stream().map(MacCoin::id).toList();
-        return new Plan(
-                PurchaseOrder.accepting(offer, message, coins, ByteString.copyFromUtf8(words.get(2))),
-                "request=" + names.name(new RequestId(client.id(), message)) + " provider="
-                        + names.name(offer.provider()) + " price=" + offer.price());
+    private static Plan request(Optional<ClientId> seller, List<String> words) {
+        return new Plan(new Buy(type(words), number("a price", words.get(1), 0), words.get(2), seller, Optional.empty()), "");
+    }
+
+    private String ordered(Reply reply) {
+        Trade trade = Answer.of(reply, RecordCodec.of(Trade.class)).orThrow();
+        return "request=" + names.name(trade.request()) + " provider=" + names.name(trade.seller()) + " price=" + trade.price();
     }
 
     private ServiceRequest lookUp(List<String> words) {

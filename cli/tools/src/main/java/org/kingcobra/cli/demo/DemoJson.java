@@ -1,5 +1,8 @@
 package org.kingcobra.cli.demo;
 
+import org.kingcobra.demo.StrategyResult;
+import java.util.List;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
@@ -24,17 +27,17 @@ final class DemoJson {
         this.json = json;
     }
 
-    static String of(Population population, CloudReport report) {
+    static String of(Population population, CloudReport report, List<StrategyResult> strategies) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            new DemoJson(json).write(population, report);
+            new DemoJson(json).write(population, report, strategies);
         } catch (IOException e) {
             throw new AssertionError("a StringWriter cannot fail", e);
         }
         return text + "\n";
     }
 
-    private void write(Population population, CloudReport report) throws IOException {
+    private void write(Population population, CloudReport report, List<StrategyResult> strategies) throws IOException {
         json.writeStartObject();
         json.writeStringField("schema", SCHEMA);
         json.writeNumberField("version", SCHEMA_VERSION);
@@ -47,6 +50,12 @@ final class DemoJson {
         json.writeNumberField("falseAlarms", report.score().falseAlarms());
         json.writeNumberField("falseAlarmBound", report.score().falseAlarmBound());
         json.writeNumberField("honestObservations", report.score().honestObservations());
+        json.writeNumberField("named", report.score().named());
+        json.writeArrayFieldStart("strategies");
+        for (StrategyResult strategy : strategies) {
+            write(strategy);
+        }
+        json.writeEndArray();
         json.writeArrayFieldStart("offences");
         for (Scorecard.Row row : report.score().offences()) {
             write(row);
@@ -71,6 +80,17 @@ final class DemoJson {
             write(check);
         }
         json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private void write(StrategyResult strategy) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("name", strategy.name());
+        json.writeStringField("summary", strategy.summary());
+        json.writeNumberField("profit", strategy.profit());
+        json.writeNumberField("honestProfit", strategy.honestProfit());
+        json.writeNumberField("gainOverHonest", strategy.gainOverHonest());
+        json.writeNumberField("wronged", strategy.wronged());
         json.writeEndObject();
     }
 
