@@ -1,5 +1,12 @@
 package org.kingcobra.docs;
 
+import java.util.stream.Stream;
+import java.net.URI;
+
+import java.net.ConnectException;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.net.http.HttpRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,11 +41,14 @@ import org.kingcobra.cli.StandardServices;
 @Timeout(300)
 class ArbitrationIT {
     private static final Pattern STEP = Pattern.compile("(?m)^\\$ kingcobra (.*)\n(.*)|^    kingcobra (.*) &$");
+    private static final Pattern CURL = Pattern.compile("(?m)^\\$ curl [^/]*(/[^ ']*)'?(?: -H '(.*?): (.*?)')?(?: --json '(.*)')?\n(.*)");
+    private static final String GATEWAY = "127.0.0.1:7680";
     private static final String ANY = "...";
 
     private final List<ReplicaServer> replicas = new ArrayList<>();
     private final ExecutorService background = Executors.newCachedThreadPool();
     private String request = "";
+    private String gateway = "";
 
     @TempDir
     Path folder;
@@ -52,7 +62,7 @@ class ArbitrationIT {
 
     private CommandRun run(String line) {
         List<String> words = new ArrayList<>(Splitter.on(' ')
-                .splitToList(line.replace("alice/...", request)
+                .splitToList(line.replace("alice/...", request).replace(GATEWAY, gateway)
                         .replace("./judge.sh", folder.resolve("judge.sh").toString())));
         words.add(1, "--config=" + folder.resolve(GroupConfig.FILE_NAME));
         return CommandRun.of(words.toArray(String[]::new));
@@ -74,6 +84,7 @@ class ArbitrationIT {
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> run("status").out().contains("5 of 5 arbiters are silent"));
 
+        gateway = FreeHosts.of(1);
         for (MatchResult step : STEP.matcher(page).results().toList()) {
             if (step.group(3) != null) {
                 background.execute(() -> System.err.println(run(step.group(3))));
@@ -81,7 +92,9 @@ class ArbitrationIT {
                 check(step.group(1), step.group(2));
             }
         }
-        assertEquals("100\n", run("client balance alice").out());
+        CURL.matcher(page).results().forEach(this::checkOverHttp);
+        check("client balance alice", "98");
+        assertEquals("50\n", run("client balance bob").out());
         assertFalse(run("status").out().contains("silent"));
         assertEquals(0, run("client --as bob cite alice 4").status());
         assertTrue(run("merit --seeds bob --json").out().contains("\"id\":\"alice\""));
@@ -89,8 +102,7 @@ class ArbitrationIT {
 
     /** A command that depends on a program in the background is repeated until that has caught up. */
     private void check(String command, String expected) {
-        String pattern =
-                Splitter.on(ANY).splitToStream(expected).map(Pattern::quote).collect(Collectors.joining(".*")) + "\n";
+        String pattern = pattern(expected) + "\n";
         Awaitility.await(command)
                 .atMost(Duration.ofMinutes(2))
                 .pollInSameThread()
@@ -99,5 +111,28 @@ class ArbitrationIT {
                     assertTrue(run.out().matches(pattern), () -> command + " gives " + run);
                     request = run.out().startsWith("request=") ? run.out().replaceAll("(?s)request=| .*", "") : request;
                 });
+    }
+
+    private static String pattern(String expected) {
+        return Splitter.on(ANY).splitToStream(expected).map(Pattern::quote).collect(Collectors.joining(".*"));
+    }
+
+    /** Sends what a line of curl does, until a line of the answer is the expected one. */
+    private void checkOverHttp(MatchResult curl) {
+        HttpRequest.Builder call = HttpRequest.newBuilder(URI.create("http://" + gateway + curl.group(1)));
+        if (curl.group(2) != null) {
+            call.header(curl.group(2), curl.group(3));
+        }
+        if (curl.group(4) != null) {
+            call.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(curl.group(4).replace("REQUEST", request)));
+        }
+        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        Awaitility.await(curl.group()).atMost(Duration.ofMinutes(1)).ignoreException(ConnectException.class).untilAsserted(() -> {
+            List<String> seen = new ArrayList<>();
+            try (Stream<String> lines = http.send(call.build(), HttpResponse.BodyHandlers.ofLines()).body()) {
+                assertTrue(lines.peek(seen::add).anyMatch(line -> line.matches(pattern(curl.group(5)))), seen::toString);
+            }
+            request = seen.get(0).startsWith("{\"request\":") ? seen.get(0).replaceAll("^.\"request\":|,\"state\".*", "") : request;
+        });
     }
 }

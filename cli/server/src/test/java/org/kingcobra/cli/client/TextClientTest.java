@@ -92,8 +92,13 @@ class TextClientTest {
                 bob concede 1 => OK conceded=1
                 alice verdicts => OK verdict=1 accused=bob evidence=TESTIMONY outcome=CONCEDED claimant=alice .* is conceded."
                 alice verdicts 2 => REFUSED VERDICT_UNKNOWN
-                alice members bob => OK member=bob name="Bob" standing=GOOD bond=100 qos=0.507 score="poor goods: 58 of 320"
-                alice request 1 20 hello => OK .*
+                alice members bob => OK member=bob name="Bob" standing=GOOD bond=100 qos=0.507
+                alice balance bob => OK 80
+                bob join Bob 50 => REFUSED BOND_TOO_SMALL .*
+                bob join Bob 150 => OK .*
+                alice request-from authority 1 20 hello => REFUSED NOT_OFFERED
+                alice request-from bob 1 20 hello => OK request=alice/.* provider=bob price=20
+                alice members bob => OK member=bob .* bond=150 .* staked=40
                 bob reply $R bonjour => OK .*
                 alice dispute $R => OK case=2
                 bob contest 2 => OK contested=2
