@@ -69,7 +69,7 @@ final class Payments {
     /** Pays the provider. */
     static void release(Invocation call, ServiceRequest request) {
         if (request.terms().price() > 0) {
-            LedgerStatus released = call.service(Ledger.class).release(escrow(request.id()), call.ordered());
+            LedgerStatus released = call.service(Ledger.class).release(escrow(request.id()), call.ordered(), call.context());
             call.require(released.isDone(), MarketStatus.PAYMENT_NOT_RELEASED, released.name());
         }
     }

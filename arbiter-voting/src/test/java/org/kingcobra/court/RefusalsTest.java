@@ -47,7 +47,7 @@ class RefusalsTest {
         service.command(
                 Seize.class,
                 (seize, call) ->
-                        call.service(Ledger.class).release(RequestService.escrow(seize.request()), call.ordered())
+                        call.service(Ledger.class).release(RequestService.escrow(seize.request()), call.ordered(), call.context())
                                 == LedgerStatus.DONE);
         return service;
     }

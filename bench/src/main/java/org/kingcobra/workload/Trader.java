@@ -1,5 +1,8 @@
 package org.kingcobra.workload;
 
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.LedgerQueries;
+
 import java.io.Reader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,7 +26,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Size;
 
 /**
- * A client that gives coins away and retires some. Sometimes it spends a coin that it no longer has. The mint issues
+ * A client that pays amounts, gives coins away and retires some. Sometimes it spends a coin that it no longer has. The mint issues
  * new coins.
  */
 final class Trader extends ServiceUser {
@@ -68,7 +71,10 @@ final class Trader extends ServiceUser {
     }
 
     private RequestedOperation draw() {
-        int what = random.below(16);
+        int what = random.below(22);
+        if (what >= 16) {
+            return byAmount();
+        }
         if (what == 0 && !spent.isEmpty()) { // an attempt to spend a coin twice, or a coin that now has another holder
             Spend gone = random.pick(spent);
             return spend(gone.coin(), gone.hop() + random.below(2));
@@ -91,6 +97,14 @@ final class Trader extends ServiceUser {
         }
         Spend coin = coins.remove();
         return what <= 6 ? RequestedOperation.of(Retire.of(List.of(coin))) : spend(coin.coin(), coin.hop());
+    }
+
+    private RequestedOperation byAmount() {
+        return switch (random.below(6)) {
+            case 0 -> RequestedOperation.of(new LedgerQueries.StatementOf(all.get(me), random.below(8)));
+            case 1 -> RequestedOperation.of(new LedgerCommands.MergeCoins());
+            default -> RequestedOperation.of(new Money.Pay(random.pick(all), 1L + random.below(9), "bill " + random.below(100)));
+        };
     }
 
     private RequestedOperation mint(ClientId receiver, int count) {

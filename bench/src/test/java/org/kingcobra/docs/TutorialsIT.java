@@ -115,7 +115,7 @@ class TutorialsIT {
     }
 
     /** The first of enough consecutive free ports. They are below the ephemeral ones, so they stay free during a restart. */
-    private static int firstFreePort() throws IOException {
+    static int firstFreePort() throws IOException {
         for (int attempt = 1; ; attempt++) {
             int first = ThreadLocalRandom.current().nextInt(20_000, 30_000);
             try (Closer held = Closer.create()) {

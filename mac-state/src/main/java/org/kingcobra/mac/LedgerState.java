@@ -1,5 +1,7 @@
 package org.kingcobra.mac;
 
+import org.kingcobra.bft.service.Invocation;
+
 import com.google.common.math.LongMath;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +90,8 @@ final class LedgerState {
         return count;
     }
 
-    private int movesSoFar(long newest) {
+    /** How often a coin with this newest hop has moved in this period. */
+    int movesSoFar(long newest) {
         return Coins.movesSince(newest, periodHop.get());
     }
 
@@ -99,6 +102,11 @@ final class LedgerState {
     /** The holder, or empty if the coin is retired. */
     Optional<ClientId> owner(int serial) {
         return coins.isRetired(serial) ? Optional.empty() : Optional.of(participants.id(coins.holder(serial)));
+    }
+
+    /** The value of a participant's coins, including those in escrow; 0 for the number 0. */
+    long stake(int participant) {
+        return participant == 0 ? 0 : participants.balance(participant) + participants.escrowed(participant);
     }
 
     /** The value of existing coins. */
@@ -147,6 +155,10 @@ final class LedgerState {
             group = Optional.of(OfflineVerifier.groupOf(command));
         }
         return group.orElseThrow();
+    }
+
+    static HopHistory.Stamp stamp(Invocation call) {
+        return new HopHistory.Stamp(call.ordered().sequence(), call.ordered().index());
     }
 
     LedgerRoots roots() {

@@ -90,7 +90,9 @@ final class QueryHandler {
     }
 
     private CoinCondition condition(int coin) {
-        if (state.coins.isRetired(coin)) {
+        if (state.coins.isExchanged(coin)) {
+            return CoinCondition.EXCHANGED;
+        } else if (state.coins.isRetired(coin)) {
             return state.coins.isReaped(coin) ? CoinCondition.REAPED : CoinCondition.RETIRED;
         }
         return state.coins.isEscrowed(coin) ? CoinCondition.IN_ESCROW : CoinCondition.FREE;

@@ -1,5 +1,7 @@
 package org.kingcobra.bench.cost;
 
+import org.kingcobra.mac.Money;
+
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
@@ -47,11 +49,7 @@ public final class ExchangeCosts {
                 int matches = StockExchange.MATCHES_MAX;
                 replica.executeTogether(EVE, NamedRequest.TAG, Collections.nCopies(matches, order(false, 1)))
                         .forEach(Reply::orThrow);
-                replica.execute(
-                                BOB,
-                                Ledger.TAG,
-                                LedgerCommands.transfer(List.of(new Spend(new CoinId(matches), 0, EVE.id()))))
-                        .orThrow();
+                replica.execute(BOB, new Money.Pay(EVE.id(), TICKS - matches + 1L)).orThrow();
                 return new Asked(BOB, NamedRequest.TAG, Collections.nCopies(256, order(true, matches)));
             });
 
@@ -65,10 +63,7 @@ public final class ExchangeCosts {
     }
 
     private static ByteString order(boolean buys, int quantity) {
-        List<CoinId> coins = LongStream.rangeClosed(1, buys ? quantity : 0)
-                .mapToObj(CoinId::new)
-                .toList();
         return NamedRequest.payloadOf(
-                new PlaceOrder("KC", buys ? Side.BUY : Side.SELL, 1, quantity, TimeInForce.GOOD_TILL_CANCELLED, coins));
+                new PlaceOrder("KC", buys ? Side.BUY : Side.SELL, 1, quantity, TimeInForce.GOOD_TILL_CANCELLED));
     }
 }

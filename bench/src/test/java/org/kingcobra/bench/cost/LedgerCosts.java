@@ -1,5 +1,8 @@
 package org.kingcobra.bench.cost;
 
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.Payment;
+
 import static org.kingcobra.bench.cost.ServiceCosts.Asked.often;
 
 import com.google.protobuf.ByteString;
@@ -91,6 +94,26 @@ public final class LedgerCosts {
                 moveOn(replica, 1_000);
                 List<Spend> goneBy = Collections.nCopies(400, spend(0, 0, BOB.id()));
                 return often(EVE, Ledger.TAG, LedgerCommands.transferBatch(goneBy));
+            })
+            .add("pay, with change", replica -> {
+                replica.execute(MINT, new Mint(5_000, 1_000, EVE.id())).orThrow();
+                return requests(EVE, 1_000, i -> new Money.Pay(BOB.id(), 1L + i, "x".repeat(Payment.REFERENCE_BYTES_MAX)));
+            })
+            .add("pay, with the most coins", replica -> {
+                million(replica);
+                return often(EVE, new Money.Pay(BOB.id(), 4_000));
+            })
+            .add("pay, refused after a scan", replica -> {
+                million(replica);
+                return often(EVE, new Money.Pay(BOB.id(), COINS));
+            })
+            .add("merge", replica -> {
+                million(replica);
+                return often(EVE, new LedgerCommands.MergeCoins());
+            })
+            .add("statement", replica -> {
+                done(eachAlone(replica, MINT, Collections.nCopies(LedgerQueries.PAGE_PAYMENTS, NamedRequest.payloadOf(new Mint(1, 1, EVE.id())))));
+                return often(EVE, new LedgerQueries.StatementOf(EVE.id(), 0));
             })
             .add("redeem", replica -> {
                 million(replica);

@@ -41,11 +41,10 @@ public final class ExchangeClient {
      * Places a bid.
      *
      * @param price in ticks per share
-     * @param coins price times quantity coins, each worth one tick
      */
     public CompletableFuture<Answer<Placement>> buy(
-            String symbol, long price, long quantity, List<CoinId> coins, TimeInForce timeInForce) {
-        return client.submit(new PlaceOrder(symbol, Side.BUY, price, quantity, timeInForce, coins));
+            String symbol, long price, long quantity, TimeInForce timeInForce) {
+        return client.submit(new PlaceOrder(symbol, Side.BUY, price, quantity, timeInForce));
     }
 
     /**
@@ -55,7 +54,7 @@ public final class ExchangeClient {
      */
     public CompletableFuture<Answer<Placement>> sell(
             String symbol, long price, long quantity, TimeInForce timeInForce) {
-        return client.submit(new PlaceOrder(symbol, Side.SELL, price, quantity, timeInForce, List.of()));
+        return client.submit(new PlaceOrder(symbol, Side.SELL, price, quantity, timeInForce));
     }
 
     /** Cancels a resting order of this client, and frees its coins or shares. */

@@ -22,12 +22,10 @@ public final class ExchangeRequests {
 
     /**
      * Places an order of at most {@link StockExchange#ORDER_TICKS_MAX} ticks. If it trades, its answer is also published
-     * about its symbol.
-     *
-     * @param coins of a bid: price times quantity coins of one tick each. They pay in list order, and unneeded ones stay free
+     * about its symbol. A bid pays out of the client's balance, with change.
      */
     public record PlaceOrder(
-            String symbol, Side side, long price, long quantity, TimeInForce timeInForce, List<CoinId> coins)
+            String symbol, Side side, long price, long quantity, TimeInForce timeInForce)
             implements Command<Placement> {
         /**
          * Checks the values.

@@ -1,5 +1,10 @@
 package org.kingcobra.cli.client;
 
+import org.kingcobra.mac.Payment;
+import org.kingcobra.mac.Money;
+import java.util.regex.Pattern;
+import org.kingcobra.mac.LedgerQueries;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.temporal.ChronoUnit;
@@ -50,6 +55,9 @@ final class CallText {
     private static final int DECODED_BYTES_MAX = 256 << 10;
 
     private static final int TRANSFERS_SHOWN = 20;
+
+    /** One or two short words, which cannot pass for a further statement of the group. */
+    private static final Pattern PLAIN_REFERENCE = Pattern.compile("[\\w#/-]{1,16}( [\\w#/-]{1,16})?");
 
     private final ApiSchema schema;
     private final AddressBook names;
@@ -174,6 +182,9 @@ final class CallText {
         List<String> lines = new ArrayList<>();
         if (reply.isDone() && typeMismatch().isEmpty()) {
             typed(Mint.class).flatMap(this::minted).ifPresent(lines::add);
+            if (typed(Money.Pay.class).isPresent() || typed(LedgerQueries.PaymentOf.class).isPresent()) {
+                RecordCodec.of(Payment.class).tryDecode(reply.result()).map(this::paid).ifPresent(lines::add);
+            }
             typed(Recall.class)
                     .ifPresent(recall -> lines.add(
                             "The answer is the sender's own earlier command, and says nothing about its outcome."));
@@ -191,6 +202,16 @@ final class CallText {
 
     private <T> Optional<T> typed(Class<T> type) {
         return named.flatMap(unused -> NamedRequest.decode(request.payload(), type));
+    }
+
+    private String paid(Payment payment) {
+        String purpose = payment.reference()
+                .filter(text -> !text.isEmpty())
+                .map(text -> PLAIN_REFERENCE.matcher(text).matches()
+                        ? " for " + text
+                        : ". The payer's own words, which the group has not checked: " + SafeText.json(ByteString.copyFromUtf8(text)))
+                .orElse("");
+        return names.name(payment.from()) + " paid " + names.name(payment.to()) + " " + payment.amount() + purpose + ".";
     }
 
     private Optional<String> minted(Mint mint) {

@@ -1,5 +1,10 @@
 package org.kingcobra.cli.client;
 
+import org.kingcobra.mac.Payment;
+import org.kingcobra.mac.LedgerQueries;
+import java.time.temporal.ChronoUnit;
+import org.kingcobra.mac.Money;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Enums;
@@ -114,7 +119,8 @@ final class Interpreter {
     Plan plan(Verb verb, List<String> words) {
         return switch (verb) {
             case MINT -> mint(words);
-            case SEND -> send(number("an amount", words.get(0), 1), names.key(words.get(1)));
+            case SEND -> send(words);
+            case STATEMENT -> statement(words.isEmpty() ? 0 : number("a payment", words.get(0), 0));
             case BALANCE ->
                 Plan.answered(
                         Long.toString(value(ledger.balance(words.isEmpty() ? client.id() : names.key(words.get(0))))));
@@ -160,6 +166,7 @@ final class Interpreter {
     private static String result(Verb verb, Reply reply) {
         return switch (verb) {
             case MINT -> " coins=" + minted(reply);
+            case SEND -> " payment=" + Answer.of(reply, RecordCodec.of(Payment.class)).orThrow().number();
             case DISPUTE ->
                 "case=" + Answer.of(reply, RecordCodec.of(Long.class)).orThrow();
             case LEAVE ->
@@ -203,21 +210,28 @@ final class Interpreter {
         return first == last ? Long.toString(first) : first + "-" + last;
     }
 
-    private Plan send(long amount, ClientId receiver) {
-        List<Spend> spends = coinsWorth(amount).stream()
-                .map(coin -> new Spend(coin.id(), coin.hop(), receiver))
-                .toList();
-        RangeSet<Long> serials = TreeRangeSet.create();
-        spends.forEach(spend ->
-                serials.add(Range.closedOpen(spend.coin().serial(), spend.coin().serial() + 1)));
-        String shown = serials.asRanges().stream()
-                .limit(4)
-                .map(run -> range(run.lowerEndpoint(), run.upperEndpoint() - 1))
-                .collect(Collectors.joining(",", "", serials.asRanges().size() > 4 ? ",..." : ""));
-        return new Plan(
-                Ledger.TAG,
-                LedgerCommands.transfer(spends),
-                "sent=" + amount + " to=" + names.name(receiver) + " coins=" + shown);
+    private Plan send(List<String> words) {
+        Money.Pay pay = new Money.Pay(
+                names.key(words.get(1)),
+                number("an amount", words.get(0), 1),
+                words.stream().skip(2).findFirst());
+        return new Plan(pay, "sent=" + pay.amount() + " to=" + names.name(pay.to()));
+    }
+
+    private Plan statement(long after) {
+        LedgerQueries.Statement page = value(ledger.statement(after));
+        StringBuilder text = new StringBuilder();
+        String more = "";
+        for (LedgerQueries.StatementLine line : page.lines()) {
+            Payment payment = line.payment();
+            text.append("line=" + line.line() + " payment=" + payment.number() + " time="
+                    + payment.time().truncatedTo(ChronoUnit.SECONDS) + " from="
+                    + (payment.from().equals(ClientId.AUTHORITY) ? "(mint)" : names.name(payment.from()))
+                    + " to=" + names.name(payment.to()) + " amount=" + payment.amount() + " balance=" + line.balance()
+                    + " reference=" + SafeText.json(ByteString.copyFromUtf8(payment.reference().orElse(""))) + "\n");
+            more = line.line() < page.lineCount() ? " more-after=" + payment.number() : "";
+        }
+        return Plan.answered(text + "lines=" + page.lineCount() + " balance=" + page.balance() + more);
     }
 
     private List<MacCoin> coinsWorth(long amount) {

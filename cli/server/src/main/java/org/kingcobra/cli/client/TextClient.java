@@ -126,7 +126,7 @@ final class TextClient {
             List<String> arguments = verb.arguments(command);
             Optional<RequestId> key =
                     id.filter(given -> !verb.isQuery()).map(given -> new RequestId(given, firstSentMicros));
-            if (verb != Verb.SEND && verb != Verb.REQUEST) {
+            if (verb != Verb.REQUEST) {
                 return run(verb, arguments, key, 1);
             }
             synchronized (coins) {
@@ -175,6 +175,10 @@ final class TextClient {
         if (id.isEmpty()) {
             reply = client.execute(plan.service(), plan.payload());
             answer = describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
+        } else if (verb == Verb.SEND) {
+            // Without a note this is the command that Java and HTTP send, so any of them can repeat it.
+            ExecuteOnce attempt = new ExecuteOnce(id.get().text(), plan.service(), plan.payload(), "", id.get().firstSentMicros());
+            return describe(verb, plan.text(), new Attempted(attempt, RequestIds.execute(client, attempt)));
         } else {
             String intent = intentOf(verb, arguments);
             ExecuteOnce attempt = new ExecuteOnce(

@@ -16,7 +16,8 @@ import org.kingcobra.bft.internal.text.SafeText;
 /** The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. */
 enum Verb {
     MINT("AMOUNT TO [COIN_VALUE]", "issue coins, of value 1 by default"),
-    SEND("AMOUNT TO", "pay with coins that add up to the amount"),
+    SEND("AMOUNT TO [TEXT]", "pay, with change; TEXT is the reference"),
+    STATEMENT("[AFTER]", "this key's payments after a number, oldest first"),
     BALANCE("[WHO]", "the amount that a key can spend"),
     TRAIL("COIN [FROM_HOP]", "a coin's holders, newest first"),
     DEFINE("TYPE NAME [WINDOW]", "define a type of service; disputes within WINDOW seconds"),
@@ -86,6 +87,7 @@ enum Verb {
 
     boolean isQuery() {
         return EnumSet.of(
+                        STATEMENT,
                         BALANCE,
                         TRAIL,
                         OFFERS,
@@ -105,7 +107,7 @@ enum Verb {
     /** The words after the verb. Throws {@link IllegalArgumentException} if they are too few or too many. */
     List<String> arguments(String line) {
         int named = WORDS.splitToList(arguments).size();
-        List<String> words = (arguments.endsWith("TEXT") || arguments.endsWith("[JSON]")
+        List<String> words = (arguments.contains("TEXT") || arguments.endsWith("[JSON]")
                         ? WORDS.limit(1 + named)
                         : WORDS)
                 .splitToList(line);

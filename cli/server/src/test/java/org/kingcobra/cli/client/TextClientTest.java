@@ -1,5 +1,7 @@
 package org.kingcobra.cli.client;
 
+import org.kingcobra.mac.MacClient;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,18 +41,30 @@ class TextClientTest {
     }
 
     @Test
+    void aPaymentMakesChangeAndJavaRepeatsItUnderTheSameId() throws UsageException {
+        try (TextGroup group = new TextGroup()) {
+            TextClient alice = group.as("alice");
+            var unused = group.as("authority").execute("mint 100 alice 100", Optional.empty(), 0);
+            assertEquals("OK sent=30 to=bob payment=2", alice.execute("send 30 bob invoice 17", Optional.of("i"), 0).toString());
+            assertEquals(2, new MacClient(alice.client()).payOnce("i", alice.names().key("bob"), 30, "invoice 17").join().orThrow().number());
+            assertLinesMatch(
+                    List.of("OK line=2 payment=2 time=.* from=alice to=bob amount=30 balance=70 reference=\"invoice 17\"; lines=2 balance=70"),
+                    List.of(alice.execute("statement 1", Optional.empty(), 0).toString()));
+        }
+    }
+
+    @Test
     void moneyAndMarket() throws UsageException {
         assertDialogue("""
                 alice mint 5 alice => REFUSED NOT_THE_AUTHORITY
                 authority mint 100 alice 10 => OK minted=100 to=alice coins=1-10
                 authority mint 15 alice 10 => INVALID expected an amount that is a multiple of 10, got 15
-                alice send 30 bob => OK sent=30 to=bob coins=1-3
-                alice send 5 bob => REFUSED NO_EXACT_COINS .*
+                alice send 30 bob => OK sent=30 to=bob payment=2
                 alice send -1 bob => INVALID expected an amount, .*
                 alice send 10 nobody => INVALID expected a key .*
-                alice send 10 => INVALID expected send AMOUNT TO
+                alice send 10 => INVALID expected send AMOUNT TO [TEXT]
                 alice balance => OK 70
-                alice trail 1 => OK move=1 holder=bob how=TRANSFERRED .*; move=0 holder=alice how=MINTED .*
+                alice trail 1 => OK move=1 holder=bob how=SENT .*; move=0 holder=alice how=MINTED .*
                 alice trail 99 => REFUSED COIN_UNKNOWN
                 bob define 1 translation => OK defined=translation
                 bob offer 1 french 20 60 => REFUSED NOT_A_MEMBER join the court with a bond before you sell
@@ -158,13 +172,13 @@ class TextClientTest {
     @Test
     void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
         assertDialogue("""
-                alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
+                alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS expected free coins worth 3, found 0
                 authority#a mint 3 alice => OK minted=3 to=alice coins=1-3
                 authority#a mint  3 alice => OK minted=3 to=alice coins=1-3
                 authority#a mint 4 alice => INVALID this id belongs to another command.*
-                alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
-                alice#b send 3 bob => OK sent=3 to=bob coins=1-3
-                alice#b send 3 bob => OK sent=3 to=bob coins=1-3
+                alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS expected free coins worth 3, found 0
+                alice#b send 3 bob => OK sent=3 to=bob payment=2
+                alice#b send 3 bob => OK sent=3 to=bob payment=2
                 authority enrol bob => OK .*
                 bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
                 bob define 1 x => OK defined=x
@@ -173,8 +187,8 @@ class TextClientTest {
                 alice#b send 2 bob => INVALID this id belongs to another command.*
                 carol#a execute x => OK "1 x"
                 carol#a execute x => OK "1 x"
-                bob#e send 1 alice => OK sent=1 to=alice coins=1
-                bob#e send 1 alice => OK sent=1 to=alice coins=1
+                bob#e send 1 alice => OK sent=1 to=alice payment=3
+                bob#e send 1 alice => OK sent=1 to=alice payment=3
                 bob balance => OK 2
                 bob read x => REFUSED NOT_READABLE
                 """);

@@ -197,8 +197,8 @@ class VerifyCommandTest {
                 0,
                 List.of(new Spend(coin.id(), coin.hop(), client("authority").id())),
                 Long.MAX_VALUE);
-        assertSays(ExitCode.OK, "Coin 1 went to bob.", verify(receipt("alice", "send 1 bob")));
-        assertSays(ExitCode.OK, "Coin 1, move 1: TRANSFERRED to bob in batch", verify(receipt("bob", "trail 1")));
+        assertSays(ExitCode.OK, "alice paid bob 1.", verify(receipt("alice", "send 1 bob")));
+        assertSays(ExitCode.OK, "Coin 1, move 1: SENT to bob in batch", verify(receipt("bob", "trail 1")));
         assertSays(
                 ExitCode.OK,
                 "Double spend: alice signed a payment slip for coin 1 to authority",
