@@ -85,7 +85,7 @@ public final class Court implements StandingRegistry, MarketCourt {
         notes = new PriceNotes(service, members);
         CaseList cases = new CaseList(service, rules.responseTime());
         Penalties penalties = new Penalties(service, members, treasury);
-        windows = new DisputeWindows(service, new DisputeWindows.Parts(availabilities, scores, stakes, penalties, new Samples(service, members)), cases::size, capacity.tradesAndCases());
+        windows = new DisputeWindows(service, new DisputeWindows.Parts(availabilities, scores, stakes, penalties, new TradeSamples(service, members)), cases::size, capacity.tradesAndCases());
         Procedure procedure = new Procedure(
                 service,
                 rules,

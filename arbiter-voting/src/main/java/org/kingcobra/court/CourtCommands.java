@@ -142,12 +142,6 @@ public final class CourtCommands {
     /** Asks for at most {@link CourtLimits#LISTED_MEMBERS} members, by key. */
     public record ListMembers(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
 
-    /** Asks for the whole roll, by key. */
-    public record ListArbiters() implements Query<List<RollEntry>> {}
-
-    /** An arbiter on the roll. */
-    public record RollEntry(ClientId key, String name, MemberRecord.Attendance attendance) {}
-
     /** Asks for an open case. */
     public record LookUpCase(long caseNumber) implements Query<CourtCase> {}
 

@@ -44,7 +44,7 @@ final class DisputeWindows {
     }
 
     /** The parts of the court that a trade touches. */
-    record Parts(Availabilities availabilities, Scores scores, Stakes stakes, Penalties penalties, Samples samples) {}
+    record Parts(Availabilities availabilities, Scores scores, Stakes stakes, Penalties penalties, TradeSamples samples) {}
 
     private record Window(Trade trade, TimerId end) {}
 
@@ -66,7 +66,7 @@ final class DisputeWindows {
     private final Scores scores;
     private final Stakes stakes;
     private final Penalties penalties;
-    private final Samples samples;
+    private final TradeSamples samples;
     private final IntSupplier openCases;
     private final int tradesMax;
     private final ServiceMap<RequestId, Window> windows;

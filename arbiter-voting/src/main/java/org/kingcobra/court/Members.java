@@ -61,8 +61,6 @@ final class Members {
             call.require(roll.contains(call.client()), CourtStatus.NOT_AN_ARBITER);
             attended(call.client(), call);
         });
-        service.query(CourtCommands.ListArbiters.class, query -> roll.entries()
-                .map(entry -> new CourtCommands.RollEntry(entry.getKey(), name(entry.getKey()), entry.getValue())).toList());
         service.timer(Departure.class, (departure, call) -> depart(departure.key, call));
         service.timer(SentenceEnd.class, (end, call) -> endSentence(end.key, call));
     }

@@ -51,7 +51,7 @@ public final class MarketLimits {
     public static final int SETBACKS = 65_536;
 
     /** The most types in one answer. */
-    public static final int LISTED_TYPES = 16;
+    public static final int LISTED_TYPES = 256;
 
     /** The newest events that followers can read, within {@link #EVENT_BYTES}. */
     public static final int EVENTS = 100_000;

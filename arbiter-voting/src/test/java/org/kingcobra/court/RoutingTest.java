@@ -1,5 +1,7 @@
 package org.kingcobra.court;
 
+import java.util.Set;
+
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.court.client.CourtReader;
 import java.util.List;
@@ -124,9 +126,7 @@ class RoutingTest {
         Party slow = seller("slow", 0, Duration.ofDays(7));
         assertEquals(dear.key, buyer.client.call(ORDER).seller());
         var supply = buyer.client.call(new ListTypes(Optional.empty())).get(0);
-        assertTrue(new CourtReader(buyer.client).hasSeller(supply));
-        List.of(slow, dear).forEach(seller -> seller.client.call(new CourtCommands.Leave()));
-        assertFalse(new CourtReader(buyer.client).hasSeller(supply));
+        assertEquals(Set.of(cheap.key, dear.key, slow.key), Set.copyOf(supply.providers()));
     }
 
     @Test

@@ -194,6 +194,9 @@ class SentenceTest {
     void clientCannotTakeCoinsOutOfTheCourtsAccount() {
         assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Payout(eve.key, 100));
         assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Burn(100));
+        ClientId account = Money.account(Court.TAG);
+        assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.PayFor(account, new Money.Pay(eve.key, 100)));
+        assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.HoldFor(account, new Money.Hold(eve.key, 100, MONTH)));
     }
 
     @Test

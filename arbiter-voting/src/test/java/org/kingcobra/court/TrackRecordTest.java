@@ -59,7 +59,6 @@ class TrackRecordTest {
         assertEquals(new TrackRecord(0, 0, 0, 0, 26, List.of(Verdict.FALSE_CLAIMS)), track("rival"));
         assertEquals(0, court.ledger().balance(key("arbiter 0")) + court.ledger().balance(key("arbiter 1")));
         assertEquals(List.of(Standing.GOOD, 3), List.of(rival.record().standing(), court.convictions().size()));
-        assertEquals(5, rival.client.call(new CourtCommands.ListArbiters()).size());
         court.assertSound();
     }
 

@@ -119,6 +119,8 @@ public final class Ledger implements Service, StakeRegistry {
         service.command(LedgerCommands.MergeCoins.class, (merge, call) -> payments.merge(call));
         service.command(Money.Pay.class, balancing(payments::pay));
         service.command(Money.PayCoins.class, balancing(payments::pay));
+        service.command(Money.PayFor.class, balancing(payments::payFor));
+        service.command(Money.HoldFor.class, balancing(payments::holdFor));
         service.command(Money.Payout.class, balancing(payments::payOut));
         service.command(Money.Burn.class, balancing(payments::burn));
         service.command(Money.Hold.class, balancing(payments::hold));

@@ -106,6 +106,12 @@ public final class Money {
     /** As {@link Payout}, and retires the coins. */
     public record Burn(long amount) implements Command<Long> {}
 
+    /** As {@link Pay}, with the money of a key that has agreed to it in an earlier command. The calling service answers for that. */
+    public record PayFor(ClientId payer, Pay pay) implements Command<Payment> {}
+
+    /** As {@link PayFor}, for a {@link Hold}. */
+    public record HoldFor(ClientId payer, Hold hold) implements Command<Held> {}
+
     /** An open escrow, the value that its payee gets on release, and the number of its coins, on which the work of closing it depends. */
     public record Held(EscrowId escrow, long value, int coins) {}
 

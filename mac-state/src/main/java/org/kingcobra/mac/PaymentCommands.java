@@ -31,17 +31,32 @@ final class PaymentCommands {
     }
 
     Payment pay(Money.Pay pay, Invocation call) {
+        return pay(call.client(), pay, call);
+    }
+
+    private Payment pay(ClientId from, Money.Pay pay, Invocation call) {
         String reference = pay.reference().orElse("");
         if (pay.amount() == 0 && call.caller().isPresent()) {
-            return new Payment(0, call.now(), call.client(), pay.to(), 0, Optional.of(reference), 0, 0);
+            return new Payment(0, call.now(), from, pay.to(), 0, Optional.of(reference), 0, 0);
         }
-        int payer = payer(call);
+        int payer = state.participants.number(from);
         return escrowCommands.pay(payer, pay.to(), choose(payer, pay.to(), pay.amount(), call), reference, call);
     }
 
     long pay(Money.PayCoins pay, Invocation call) {
         requireService(call);
         return escrowCommands.pay(payer(call), pay.payee(), EscrowCommands.serials(pay.coins()), "", call).amount();
+    }
+
+    Payment payFor(Money.PayFor order, Invocation call) {
+        requireService(call);
+        return pay(order.payer(), order.pay(), call);
+    }
+
+    Money.Held holdFor(Money.HoldFor order, Invocation call) {
+        requireService(call);
+        int payer = state.participants.number(order.payer());
+        return hold(payer, order.hold(), choose(payer, order.hold().payee(), order.hold().amount(), call), call);
     }
 
     long payOut(Money.Payout payout, Invocation call) {
@@ -72,21 +87,20 @@ final class PaymentCommands {
     }
 
     Money.Held hold(Money.Hold hold, Invocation call) {
-        requireService(call);
-        return hold(hold, choose(payer(call), hold.payee(), hold.amount(), call), call);
+        return holdFor(new Money.HoldFor(call.client(), hold), call);
     }
 
     Money.Held hold(Money.HoldCoins hold, Invocation call) {
         requireService(call);
-        return hold(new Money.Hold(hold.payee(), 0, hold.timeout()), EscrowCommands.serials(hold.coins()), call);
+        return hold(payer(call), new Money.Hold(hold.payee(), 0, hold.timeout()), EscrowCommands.serials(hold.coins()), call);
     }
 
-    private Money.Held hold(Money.Hold terms, List<Long> coins, Invocation call) {
+    private Money.Held hold(int payer, Money.Hold terms, List<Long> coins, Invocation call) {
         long deadlineMicros = LongMath.saturatedAdd(call.nowMicros(), TimeUnit.MICROSECONDS.convert(terms.timeout()));
         call.require(deadlineMicros > call.nowMicros(), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         EscrowId id = new EscrowId(call.caller().orElseThrow(), terms.name().orElseGet(() -> Codec.LONG.encode(call.nextId())));
         Escrow escrow = new Escrow(
-                payer(call), terms.payee(), coins, deadlineMicros, List.of(), /* isManaged= */ true, terms.reference());
+                payer, terms.payee(), coins, deadlineMicros, List.of(), /* isManaged= */ true, terms.reference());
         escrowCommands.require(escrowCommands.hold(id, escrow), escrow);
         return new Money.Held(id, state.value(coins), coins.size());
     }

@@ -46,11 +46,6 @@ public final class CourtReader {
                 CourtLimits.LISTED_MEMBERS, Integer.MAX_VALUE, last -> new ListMembers(last.map(MemberRecord::key)));
     }
 
-    /** Whether a member in good standing offers a type. */
-    public boolean hasSeller(MarketCommands.TypeSupply type) {
-        return type.providers().stream().anyMatch(key -> client.call(new CourtCommands.LookUpMember(key)).standing() == Standing.GOOD);
-    }
-
     /** The oldest open cases. */
     public List<CourtCase> openCases(int most) {
         return pages(

@@ -18,7 +18,6 @@ import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.ExactCoins;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.request.MarketClient;

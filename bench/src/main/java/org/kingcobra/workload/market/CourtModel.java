@@ -111,7 +111,7 @@ final class CourtModel {
     private final Set<EqualOrders> paidOrders = new HashSet<>(); // never iterated
 
     /** The replies whose batch may have convicted their buyer. */
-    private final Multimap<ClientId, Trade> newReplies = ArrayListMultimap.create();
+    private final ListMultimap<ClientId, Trade> newReplies = ArrayListMultimap.create();
 
     private long newestRequest;
 

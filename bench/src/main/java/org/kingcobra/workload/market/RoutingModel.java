@@ -1,5 +1,6 @@
 package org.kingcobra.workload.market;
 
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultimap;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
@@ -16,7 +17,7 @@ import org.kingcobra.request.ServiceRequest.RequestState;
 final class RoutingModel {
     private final List<String> wrong;
     private final Map<RequestId, PurchaseOrder> orders = new TreeMap<>();
-    private final Multimap<RequestId, ClientId> tried = TreeMultimap.create();
+    private final SetMultimap<RequestId, ClientId> tried = TreeMultimap.create();
     private final Map<RequestId, ServiceRequest.RequestTerms> held = new TreeMap<>();
 
     RoutingModel(List<String> wrong) {

@@ -85,7 +85,7 @@ final class ConnectionOptions {
         try (Client client = Clients.connect(config, identity, options)) {
             awaitGroup(client, onTimeout);
             return work.run(new TextClient(
-                    client, identity, new AddressBook(config.clients()), allowed, System::currentTimeMillis));
+                    client, identity, new AddressBook(config.clients()), allowed));
         }
     }
 

@@ -41,7 +41,6 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.ExactCoins;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -69,7 +68,7 @@ final class Interpreter {
 
     private final Client client;
     private final AddressBook names;
-    private final LongSupplier clockMillis;
+    
     private final MacClient ledger;
     private final MarketClient market;
     private final FusionVerbs fusion;
@@ -77,10 +76,10 @@ final class Interpreter {
     private final TypedVerbs typed;
     
 
-    Interpreter(Client client, Identity identity, AddressBook names, LongSupplier clockMillis) {
+    Interpreter(Client client, Identity identity, AddressBook names) {
         this.client = client;
         this.names = names;
-        this.clockMillis = clockMillis;
+        
         typed = new TypedVerbs(client, names);
         court = new CourtVerbs(client, new Litigant(client, identity), names);
         ledger = new MacClient(client);
@@ -235,22 +234,6 @@ final class Interpreter {
             more = line.line() < page.lineCount() ? " more-after=" + payment.number() : "";
         }
         return Plan.answered(text + "lines=" + page.lineCount() + " balance=" + page.balance() + more);
-    }
-
-    private List<MacCoin> coinsWorth(long amount) {
-        List<MacCoin> first = amount == 0 ? List.of() : value(ledger.coinsWorth(amount));
-        return ExactCoins.exactly(amount, first, MacCoin::denomination)
-                .orElseGet(() -> select(amount, value(ledger.coins())));
-    }
-
-    private static List<MacCoin> select(long amount, List<MacCoin> coins) {
-        long balance = coins.stream().mapToLong(MacCoin::denomination).sum();
-        if (balance < amount) {
-            throw new RefusedException("BALANCE_TOO_LOW needs " + amount + ", has " + balance);
-        }
-        return ExactCoins.exactly(amount, coins, MacCoin::denomination)
-                .orElseThrow(() -> new RefusedException(
-                        "NO_EXACT_COINS no coins add up to " + amount + ", and the ledger gives no change"));
     }
 
     private Plan trail(List<String> words) {

@@ -39,28 +39,22 @@ final class TextClient {
     /** Begins the answer to a line that has no id. */
     static final String NO_ID = "ERROR ";
 
-    /** How often a payment chooses its coins, if other instances of the key spend them first. */
-    private static final int PAYMENT_TRIES = 8;
-
     private final Client client;
     private final Identity identity;
     private final AddressBook names;
-    private final LongSupplier clockMillis;
+    
     private final Set<Verb> allowed;
     private final Interpreter interpreter;
 
-    /** Held from the choice of coins until they have moved. */
-    private final Object coins = new Object();
-
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
 
-    TextClient(Client client, Identity identity, AddressBook names, Set<Verb> allowed, LongSupplier clockMillis) {
+    TextClient(Client client, Identity identity, AddressBook names, Set<Verb> allowed) {
         this.client = client;
         this.identity = identity;
         this.names = names;
-        this.clockMillis = clockMillis;
+        
         this.allowed = allowed;
-        interpreter = new Interpreter(client, identity, names, clockMillis);
+        interpreter = new Interpreter(client, identity, names);
     }
 
     /** Completes when a command finds that the client has ended permanently. */
@@ -88,7 +82,7 @@ final class TextClient {
         Verb verb = Verb.of(command);
         ReceiptRecorder recorder = new ReceiptRecorder(client, verb.isQuery() || verb == Verb.CALL);
         return new Recorded(
-                new TextClient(recorder, identity, names, allowed, clockMillis).execute(command, id, 0), recorder);
+                new TextClient(recorder, identity, names, allowed).execute(command, id, 0), recorder);
     }
 
     TypedVerbs typed() {
@@ -126,12 +120,7 @@ final class TextClient {
             List<String> arguments = verb.arguments(command);
             Optional<RequestId> key =
                     id.filter(given -> !verb.isQuery()).map(given -> new RequestId(given, firstSentMicros));
-            if (verb != Verb.REQUEST) {
-                return run(verb, arguments, key, 1);
-            }
-            synchronized (coins) {
-                return run(verb, arguments, key, PAYMENT_TRIES);
-            }
+            return run(verb, arguments, key);
         } catch (IllegalArgumentException e) {
             return new TextReply(Kind.INVALID, SafeText.line(String.valueOf(e.getMessage())));
         } catch (ClientException | CompletionException e) {
@@ -155,7 +144,7 @@ final class TextClient {
 
     private record RequestId(String text, long firstSentMicros) {}
 
-    private TextReply run(Verb verb, List<String> arguments, Optional<RequestId> id, int tries) {
+    private TextReply run(Verb verb, List<String> arguments, Optional<RequestId> id) {
         Interpreter.Plan plan;
         try {
             plan = interpreter.plan(verb, arguments);
@@ -164,18 +153,16 @@ final class TextClient {
             if (id.isEmpty() || e.isOfTheLibrary()) {
                 return new TextReply(id.isEmpty() ? Kind.REFUSED : Kind.NOT_YET, reason);
             }
-            // The refusal must be final before anybody sees it. And a repeated payment finds its coins gone.
+            // The refusal must be final before anybody sees it. 
             plan = new Interpreter.Plan(new Withdraw(), reason);
         }
         if (plan.payload().isEmpty()) {
             return new TextReply(Kind.OK, plan.text());
         }
-        Reply reply;
-        TextReply answer;
         if (id.isEmpty()) {
-            reply = client.execute(plan.service(), plan.payload());
-            answer = describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
-        } else if (verb == Verb.SEND) {
+            Reply reply = client.execute(plan.service(), plan.payload());
+            return describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
+        } else if (verb == Verb.SEND || verb == Verb.REQUEST || verb == Verb.REQUEST_FROM || verb == Verb.DISPUTE) {
             // Without a note this is the command that Java and HTTP send, so any of them can repeat it.
             ExecuteOnce attempt = new ExecuteOnce(id.get().text(), plan.service(), plan.payload(), "", id.get().firstSentMicros());
             return describe(verb, plan.text(), new Attempted(attempt, RequestIds.execute(client, attempt)));
@@ -188,23 +175,15 @@ final class TextClient {
                     intent + plan.text(),
                     id.get().firstSentMicros());
             Attempted ran = RequestIds.executeOrRepeat(client, attempt, intent);
-            reply = ran.outcome().reply();
-            answer = describe(verb, ran.command().note().substring(intent.length()), ran);
+            
+            return describe(verb, ran.command().note().substring(intent.length()), ran);
         }
-        return tries > 1 && hasLostItsCoins(reply) ? run(verb, arguments, id, tries - 1) : answer;
-    }
+        }
 
     /** Tells the lines of one key apart. The note of a command is this, and then the text of its plan. */
     private static String intentOf(Verb verb, List<String> arguments) {
         Digest line = Digest.of(ByteString.copyFromUtf8(verb.word() + " " + String.join(" ", arguments)));
         return line.toString().substring(0, 16) + " ";
-    }
-
-    private static boolean hasLostItsCoins(Reply reply) {
-        return !reply.effective()
-                && (reply.is(LedgerStatus.HOP_GONE_BY)
-                        || reply.is(LedgerStatus.ALREADY_TRANSFERRED)
-                        || reply.is(LedgerStatus.COIN_IN_ESCROW));
     }
 
     private TextReply describe(Verb verb, String planned, Attempted ran) {

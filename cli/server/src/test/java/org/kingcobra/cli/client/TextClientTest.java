@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.mac.ExactCoins;
 
 class TextClientTest {
     /** Each line is "signer[#id] command => reply", where the reply may be a pattern. $R is the last request. */
@@ -219,24 +218,4 @@ class TextClientTest {
         assertEquals("\"a\\u000aREPLY:\\\"\"", SafeText.json(ByteString.copyFromUtf8("a\nREPLY:\"")));
     }
 
-    @Test
-    void coinsAreFoundWheneverSomeAddUp() {
-        int[] values = {1, 2, 2, 5, 10, 20, 20, 50, 100, 200, 500};
-        Random random = new Random(1);
-        for (int purse = 0; purse < 60; purse++) {
-            List<Integer> coins =
-                    random.ints(10, 0, values.length).mapToObj(i -> values[i]).toList();
-            BigInteger sums = BigInteger.ONE;
-            for (int coin : coins) {
-                sums = sums.or(sums.shiftLeft(coin));
-            }
-            for (int amount = 0; amount < 700; amount++) {
-                assertEquals(
-                        sums.testBit(amount) ? Optional.of(amount) : Optional.empty(),
-                        ExactCoins.exactly(amount, coins, coin -> coin)
-                                .map(chosen -> chosen.stream().reduce(0, Integer::sum)),
-                        coins::toString);
-            }
-        }
     }
-}

@@ -127,8 +127,7 @@ class VerifyCommandTest {
                         client(name),
                         Identities.wellKnown(name),
                         new AddressBook(NAMES),
-                        EnumSet.allOf(Verb.class),
-                        System::currentTimeMillis)
+                        EnumSet.allOf(Verb.class))
                 .executeWithReceipt(command, id);
     }
 

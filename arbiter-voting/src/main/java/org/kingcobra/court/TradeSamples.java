@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.request.ServiceRequest;
@@ -13,7 +14,7 @@ import java.time.Duration;
  * members, one of each buyer and seller at a time. The next comes a day later, or 30 days after a bad one.
  * The choice never depends on the goods, so the test keeps its bound.
  */
-final class Samples {
+final class TradeSamples {
     private static final Duration PAUSE = Duration.ofDays(1);
 
     private record SampledPair(ClientId seller, ClientId buyer) {}
@@ -21,7 +22,7 @@ final class Samples {
     private final Members members;
     private final ServiceMap<SampledPair, Done> pausing;
 
-    Samples(Definition service, Members members) {
+    TradeSamples(Definition service, Members members) {
         this.members = members;
         pausing = service.map("sampled-pairs", SampledPair.class, Done.class);
         service.timer(SampledPair.class, (pair, call) -> pausing.remove(pair));
