@@ -37,8 +37,8 @@ public record CourtRules(
     /** A seller that must refund poor goods also pays this many times their price. Its bond covers that for all unsettled sales. */
     public static final int PENALTY_FACTOR = 2;
 
-    /** A buyer pays the price divided by this, rounded up, out of the refund for poor goods. */
-    public static final int REFUND_CHARGE_DIVISOR = 10;
+    /** A claim of poor goods, won or lost, costs its buyer at least the price divided by this, rounded up. */
+    public static final int CLAIM_CHARGE_DIVISOR = 10;
 
     /** How long one buyer, or one order, counts only once against a seller. */
     public static final Duration MEMORY = Duration.ofDays(30);

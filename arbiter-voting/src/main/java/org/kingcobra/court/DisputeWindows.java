@@ -1,5 +1,7 @@
 package org.kingcobra.court;
 
+import java.math.RoundingMode;
+
 import com.google.common.math.LongMath;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,10 @@ final class DisputeWindows {
         /** An expired request is refunded already. */
         long escrowed() {
             return matter.reply().isPresent() ? price : 0;
+        }
+
+        long claimCharge() {
+            return LongMath.divide(escrowed(), CourtRules.CLAIM_CHARGE_DIVISOR, RoundingMode.CEILING);
         }
     }
 

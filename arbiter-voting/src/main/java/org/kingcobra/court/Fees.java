@@ -16,9 +16,14 @@ final class Fees {
      * The fees of one party.
      *
      * @param credit the amount that the party owes if it loses
+     * @param pledge paid beside the fees, and burnt if the party loses
      */
-    private record Deposit(long paid, long credit) {
-        static final Deposit NONE = new Deposit(0, 0);
+    private record Deposit(long paid, long credit, long pledge) {
+        static final Deposit NONE = new Deposit(0, 0, 0);
+
+        long held() {
+            return paid + pledge;
+        }
     }
 
     private final long feePerSeat;
@@ -38,7 +43,13 @@ final class Fees {
         long fee = feePerSeat * seats;
         treasury.collect(fee, "fee for case " + open.number(), call);
         deposits.update(
-                new Payer(open.number(), call.client()), Deposit.NONE, old -> new Deposit(old.paid + fee, old.credit));
+                new Payer(open.number(), call.client()), Deposit.NONE, old -> new Deposit(old.paid + fee, old.credit, old.pledge));
+    }
+
+    /** Raises the claimant's deposit to an amount. For a fixed fee, false claims on dear goods would be a good bet on a wrong panel. */
+    void raiseTo(CourtCase open, long amount, Invocation call) {
+        Deposit raised = deposits.update(new Payer(open.number(), call.client()), Deposit.NONE, old -> new Deposit(old.paid, old.credit, Math.max(0, amount - old.paid)));
+        treasury.collect(raised.pledge, "pledge for case " + open.number(), call);
     }
 
     /** A seller pays only if it loses. Otherwise a rival could dispute more trades at once than it can afford to contest. */
@@ -46,11 +57,11 @@ final class Fees {
         deposits.update(
                 new Payer(open.number(), open.matter().accused()),
                 Deposit.NONE,
-                old -> new Deposit(old.paid, old.credit + feePerSeat * seats));
+                old -> new Deposit(old.paid, old.credit + feePerSeat * seats, old.pledge));
     }
 
     void refund(CourtCase open, ClientId party, Invocation call) {
-        treasury.pay(party, take(open, party).paid, call);
+        treasury.pay(party, take(open, party).held(), call);
     }
 
     /** Shares a party's fees among those who voted for the outcome, with any remainder for the last panel first. Without voters they are burnt. */
@@ -62,9 +73,7 @@ final class Fees {
                 .filter(ballot -> ballot.vote().equals(outcome.majority()))
                 .map(Panel.Ballot::arbiter)
                 .toList();
-        if (voters.isEmpty()) {
-            treasury.burn(total, call);
-        }
+        treasury.burn(deposit.pledge + (voters.isEmpty() ? total : 0), call);
         for (int i = 0; i < voters.size(); i++) {
             treasury.pay(voters.get(i), total / voters.size() + (i < total % voters.size() ? 1 : 0), call);
         }
@@ -75,6 +84,6 @@ final class Fees {
     }
 
     long held() {
-        return deposits.values().mapToLong(Deposit::paid).sum();
+        return deposits.values().mapToLong(Deposit::held).sum();
     }
 }

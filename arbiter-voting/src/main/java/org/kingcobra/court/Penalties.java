@@ -10,7 +10,7 @@ import org.kingcobra.bft.service.Definition;
 import java.util.Optional;
 
 /**
- * What a refund costs. The seller pays twice the price, and the buyer a tenth. Both are burnt, so nobody earns from a claim.
+ * What a refund costs. The seller pays twice the price, and the buyer a tenth. Both are burnt, so a claim brings no bounty.
  *
  * <p>A buyer who has found a defect can order it again and again. So equal orders bring at most one penalty more than the
  * seller was paid for them. Each further penalty then costs some buyer the whole price.
@@ -80,8 +80,7 @@ final class Penalties {
                 before.lost + (isLost ? 1 : 0), before.hadCase || outcome.isPresent());
         store(key, after);
         if (isLost) {
-            long charge = LongMath.divide(trade.escrowed(), CourtRules.REFUND_CHARGE_DIVISOR, RoundingMode.CEILING);
-            treasury.burn(treasury.collectUpTo(trade.matter().claimant(), charge, "charge for a refund", call), call);
+            treasury.burn(treasury.collectUpTo(trade.matter().claimant(), trade.claimCharge(), "charge for a refund", call), call);
         }
         long due = (after.penalties() - before.penalties()) * CourtRules.PENALTY_FACTOR * trade.escrowed();
         long penalty = members.charge(trade.matter().accused(), due, "penalty for poor goods", call);

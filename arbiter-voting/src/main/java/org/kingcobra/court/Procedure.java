@@ -83,6 +83,7 @@ final class Procedure {
         Trade trade = court.windows.takeAsBuyer(dispute.request(), call);
         CourtCase open = newCase(trade.matter(), Optional.of(trade.request()), dispute.commitment(), call);
         fees.collect(open, dispute.commitment().isPresent() ? CourtRules.SEATS : panels.rollSize(open.matter()), call);
+        fees.raiseTo(open, trade.claimCharge(), call);
         trades.put(open.number(), trade);
         cases.begin(open, Phase.ANSWER, call);
         return open.number();

@@ -24,7 +24,7 @@ import org.kingcobra.request.RequestService.MarketCourt;
  *
  * <ol>
  *   <li>one without a recent setback;
- *   <li>one that promises a reply within an hour, unless the buyer has set a time frame;
+ *   <li>one that promises a reply within an hour, unless the order sets a time frame, or an exact price by its coins;
  *   <li>the lowest price;
  *   <li>the best quality of service per open request;
  *   <li>the oldest offer.
@@ -81,7 +81,7 @@ final class Router {
                 .filter(offer -> maySell(offer.provider(), call))
                 .map(offer -> new Candidate(
                         setBack.contains(offer.provider()),
-                        order.timeFrameMicros() == 0 && offer.leastTimeFrameMicros() > MarketLimits.HOUR_MICROS,
+                        order.coins().isEmpty() && order.timeFrameMicros() == 0 && offer.leastTimeFrameMicros() > MarketLimits.HOUR_MICROS,
                         Rational.of(court.map(rater -> rater.routingWeight(offer.provider())).orElse(1), 1L + book.countOpenAt(offer.provider())),
                         offer))
                 .collect(Comparators.least(MarketLimits.LISTED_OFFERS, BEST_FIRST));

@@ -146,4 +146,18 @@ class PenaltyTest {
         defence.close();
         assertEquals(List.of(1_000L - 20 - 5, 97L), List.of(seller.balance(), rival.balance()));
     }
+
+    @Test
+    void aClaimOnDearGoodsCostsATenthWhetherItIsWonOrLost() {
+        seller.client.call(new Join("seller", Optional.of(400L)));
+        offer(GOODS, 200);
+        for (String goods : List.of("good", "poor")) {
+            Party buyer = court.party("buyer of " + goods, 300);
+            RequestId request = buyer.client.call(new Buy(GOODS, 200, goods)).request();
+            seller.client.call(new Deliver(request, goods));
+            buyer.dispute(request);
+            court.run();
+            assertEquals(goods.equals("good") ? 80 : 280, buyer.balance());
+        }
+    }
 }

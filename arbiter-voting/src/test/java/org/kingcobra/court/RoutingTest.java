@@ -158,6 +158,6 @@ class RoutingTest {
     void aForgottenIdOfTheMarketsChoiceBlocksNoOwnId() {
         var unused = declined(buyer, new Buy(GOODS, 3, "order"));
         court.pass(Duration.ofDays(8));
-        assertEquals(RequestState.OPEN, buyer.order(GOODS, Optional.empty(), 30).state());
+        assertEquals(RequestState.OPEN, now(buyer.order(court.seller("usual", 0))).state());
     }
 }

@@ -78,7 +78,7 @@ class RequestStatusTest {
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(MASSAGE, 99)));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(to(SIMON.id(), 30, 0, coins(1, 3))));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bench.client(SIMON).withdrawOffer(HAIRCUT));
-        bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(HAIRCUT, 31)));
+        bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(HAIRCUT, 29)));
     }
 
     @Test
