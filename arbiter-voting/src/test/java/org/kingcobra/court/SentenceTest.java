@@ -13,6 +13,7 @@ import static org.kingcobra.court.CourtFixture.key;
 import static org.kingcobra.court.CourtFixture.withRoll;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -285,7 +286,7 @@ class SentenceTest {
                 1,
                 ReadingLimits.ANY,
                 Estimator.BI_MIDPOINT,
-                CloseRule.WHEN_COMPLETE,
+                CloseRule.every(Duration.ofMillis(100)),
                 1);
         return new FusionClient(court.harness.client(owner))
                 .create(name, rules)
@@ -294,7 +295,8 @@ class SentenceTest {
     }
 
     private void measure(FusionConfig channel, int rounds) {
-        for (long round = 1; round <= rounds; round++) {
+        long first = channel.rules().closeRule().roundAt(Instant.ofEpochMilli(court.harness.agreedTimeMicros() / 1_000));
+        for (long round = first; round < first + rounds; round++) {
             for (int i = 0; i < 5; i++) {
                 long lo = i == 4 ? 5_000 : i;
                 court.harness.execute(

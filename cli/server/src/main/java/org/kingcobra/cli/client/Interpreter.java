@@ -134,7 +134,7 @@ final class Interpreter {
             case MEMBERS, CANDIDATES, TREE, CASES, VERDICTS -> Plan.answered(court.query(verb, words));
             case CHANNEL -> fusion.channel(words);
             case READING -> fusion.reading(words);
-            case CLOSE -> fusion.close(words);
+            
             case FUSE -> fusion.fuse(words);
             case CALL, QUERY -> typed.call(words, verb == Verb.CALL);
             case DESCRIBE -> Plan.answered(typed.describe(words));

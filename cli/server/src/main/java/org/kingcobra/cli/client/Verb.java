@@ -41,10 +41,9 @@ enum Verb {
     ENROL("WHO", "put a key on the roll of arbiters (authority)"),
     DISMISS("WHO", "remove a key from the roll (authority)"),
     LIFT("WHO TEXT", "end a sentence, with a reason (authority)"),
-    CHANNEL("NAME UNIT TAU SENSOR...", "create a channel; TAU sensors may be faulty"),
-    READING("CHANNEL ROUND LO HI", "submit this sensor's interval"),
-    CLOSE("CHANNEL ROUND", "close a round without the silent sensors"),
-    FUSE("CHANNEL ROUND", "the fused interval of a closed round"),
+    CHANNEL("NAME UNIT PERIOD HALF_WIDTH TAU SENSOR...", "create a channel of sensors"),
+    READING("CHANNEL SENSOR VALUE", "submit a value for the current round"),
+    FUSE("CHANNEL [ROUND]", "the newest result, or that of a round"),
     CALL("NAME [JSON]", "a command or query of a typed service"),
     QUERY("NAME [JSON]", "a query of a typed service"),
     DESCRIBE("[NAME]", "the typed requests and events, or one of them"),
@@ -81,7 +80,7 @@ enum Verb {
     }
 
     String help() {
-        return "  " + Strings.padEnd(word() + " " + arguments, 33, ' ') + purpose;
+        return "  " + Strings.padEnd(word() + " " + arguments + " ", 33, ' ') + purpose;
     }
 
     boolean isQuery() {

@@ -132,26 +132,26 @@ class TextClientTest {
     @Test
     void sensors() throws UsageException {
         assertDialogue("""
-                authority channel hall C 1 alice bob authority => OK sensors=3 tau=1
-                alice reading hall 1 -1.5 3 => OK round=1
-                bob reading hall 1 4 2 => INVALID the interval is reversed: give the lower end first
-                bob reading hall 1 2 1e9 => INVALID expected a decimal .*
-                bob#1 reading hall 1 2.0000009 4 => OK round=1
-                bob fuse hall 1 => REFUSED .*
-                authority reading hall 1 8 9 => OK round=1
-                bob fuse hall 1 => OK outcome=FUSED lo=2 hi=3 estimate=2.5 accused=authority
-                alice#2 reading hall 99999 0 1 => NOT_YET ROUND_TOO_FAR_AHEAD
-                bob close hall 2 => REFUSED .*
-                authority close hall 2 => OK closed=2
-                authority close hall 99999 => REFUSED .*
-                bob fuse hall 2 => OK outcome=TOO_FEW_READINGS accused=
-                bob fuse attic 1 => REFUSED UNKNOWN_CHANNEL
-                alice reading hall 1 0 1 => REFUSED ROUND_CLOSED
-                authority channel attic C 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
-                authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"id":"bob","name":"b"}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":0,"maxWidth":9},"estimator":"MEDIAN","closeRule":{"whenComplete":false,"deadlineMicros":0},"firstRound":0}} => OK .*
-                bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
-                bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
-                bob reading attic 1 0 10 => REFUSED DUPLICATE
+                authority channel hall C 1h 1 1 alice door=bob roof@authority => OK sensors=3 tau=1
+                alice reading hall alice 2 => OK sensor=alice
+                alice reading hall alice 2 => FAILED DUPLICATE
+                alice reading hall door 2 => FAILED NOT_THE_SENSORS_KEY
+                bob reading hall door 1e9 => INVALID expected a decimal .*
+                bob#1 reading hall door 3.0000004 => OK sensor=door
+                bob fuse hall => REFUSED ROUND_STILL_OPEN .*
+                authority reading hall roof -8 => OK sensor=roof
+                bob fuse hall => OK round=.* time=.*:00:00Z outcome=FUSED lo=2 hi=3 estimate=2.5 accused=roof alarmed=
+                bob fuse hall 99999999 => REFUSED ROUND_STILL_OPEN
+                bob fuse attic => REFUSED UNKNOWN_CHANNEL
+                alice reading hall alice 0 => FAILED ROUND_CLOSED
+                authority channel attic C 1h 1 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
+                authority channel attic C 60 1 0 bob => INVALID expected a period such as .*
+                authority channel attic C 0s 1 0 bob => INVALID expected a period of at least .*
+                authority channel attic C 1h 0 0 bob => INVALID expected a half-width .*
+                authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"key":"bob","name":"b","bridged":false}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":2,"maxWidth":2},"estimator":"MEDIAN","closeRule":{"period":"1h","grace":"1m"},"firstRound":0}} => OK .*
+                bob#2 reading attic b 10 => FAILED BEYOND_THE_LIMITS
+                bob#2 reading attic b 10 => FAILED BEYOND_THE_LIMITS
+                bob call fusion.SubmitValues {"channel":"attic","values":[{"sensor":"b","value":5}]} => OK .*ROUND_CLOSED.*
                 """);
     }
 

@@ -214,17 +214,18 @@ class VerifyCommandTest {
 
     @Test
     void aSensorsEquivocationIsExplained() throws IOException {
-        var unused = receipt("authority", "channel hall C 0 bob");
-        assertSays(ExitCode.OK, "The key bob sent", verify(receipt("bob", "reading hall 1 2 3")));
+        var unused = receipt("authority", "channel hall C 1h 0.5 0 bob");
+        assertSays(ExitCode.OK, "The key bob sent", verify(receipt("bob", "reading hall bob 2.5")));
+        long round = new FusionClient(client("alice")).latest("hall", 1).join().orThrow().get(0).round();
         SignedReading told = SignedReading.of(
                 Identities.wellKnown("bob"),
                 config.genesis().groupId(),
                 client("alice").id(),
                 new FusionClient(client("alice")).config("hall").join().orThrow(),
-                new Reading(1, 7, 8));
+                new Reading(round, 7, 8));
         assertSays(
                 ExitCode.OK,
-                "Equivocation: sensor bob signed [7, 8] to alice for round 1",
+                "Equivocation: sensor bob signed [7, 8] to alice for round " + round,
                 verify(client("alice").receipt(new ShowReading(told)).file()));
     }
 
