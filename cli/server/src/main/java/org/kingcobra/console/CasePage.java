@@ -1,5 +1,17 @@
 package org.kingcobra.console;
 
+import java.util.Arrays;
+import org.kingcobra.bft.Client;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.court.CourtCase;
+import java.util.Optional;
+import java.util.List;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.console.ConsolePage.Detail;
+
 /** The page of an open case, and later of its verdict. A verdict by proof or alarm has such a page too. */
 final class CasePage {
     private final Client client;

@@ -1,5 +1,8 @@
 package org.kingcobra.console;
 
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
+
 import java.util.List;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;

@@ -1,5 +1,20 @@
 package org.kingcobra.console;
 
+import org.kingcobra.bft.Client;
+import java.util.List;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.FusionConfig;
+import java.util.Optional;
+import org.kingcobra.fusion.service.ContractScore;
+import java.math.BigDecimal;
+import org.kingcobra.fusion.FusionResult;
+import com.google.common.collect.Iterables;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.console.ConsoleSnapshot.ChannelState;
+import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.console.ConsolePage.Section;
+
 /** The page of a channel: its results over time, its rules, and all its sensors. */
 final class ChannelPage {
     private static final int ROUNDS = 128;

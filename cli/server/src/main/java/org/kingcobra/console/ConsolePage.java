@@ -1,18 +1,19 @@
 package org.kingcobra.console;
 
+import java.util.stream.Collectors;
+import java.util.Arrays;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.Resources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
-import org.kingcobra.picture.FlowPicture;
 
 /** A page of the console as one HTML document. It is a pure function of a snapshot, and refers to no other file or host. */
 public final class ConsolePage {

@@ -1,11 +1,14 @@
 package org.kingcobra.console;
 
+import java.util.Comparator;
+import org.kingcobra.fusion.service.ChannelSummary;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
+
 import com.google.common.collect.ImmutableSortedSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,13 +16,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
-import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
@@ -34,18 +34,7 @@ import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
-import org.kingcobra.fusion.service.ClosedRound;
-import org.kingcobra.fusion.service.FusionRequests.GetChannels;
-import org.kingcobra.fusion.service.FusionRequests.GetRounds;
-import org.kingcobra.fusion.service.FusionRequests.GetSensors;
-import org.kingcobra.fusion.service.FusionStatus;
-import org.kingcobra.mac.HopReader;
-import org.kingcobra.mac.HopReader.CoinMove;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
-import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.Supply;
-import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
-import org.kingcobra.mac.ledger.HopKind;
 
 /**
  * Reads snapshots of one group, with queries only. It keeps the immutable records, so a later read fetches only new

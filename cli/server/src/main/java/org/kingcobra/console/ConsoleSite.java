@@ -1,5 +1,16 @@
 package org.kingcobra.console;
 
+import org.kingcobra.mac.CoinId;
+import com.google.common.primitives.Longs;
+import org.kingcobra.bft.Client;
+import java.util.regex.Matcher;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import com.google.common.base.Ascii;
+import java.util.Optional;
+import org.kingcobra.console.ConsolePage.Detail;
+
 /**
  * The live pages of one snapshot, by their addresses. The overview shows the snapshot. Any other page takes names from it, and
  * sends at most four queries of its own, each with a bounded answer.

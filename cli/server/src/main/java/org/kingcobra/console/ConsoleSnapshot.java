@@ -1,5 +1,11 @@
 package org.kingcobra.console;
 
+import java.util.TreeMap;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.mac.Payment;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +24,6 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.mac.Supply;
-import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 
 /**
  * All that the console shows of a group. At least f+1 replicas have given each part, except for {@code status}. The

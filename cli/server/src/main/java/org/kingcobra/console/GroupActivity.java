@@ -1,5 +1,18 @@
 package org.kingcobra.console;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.time.Instant;
+import java.util.TreeMap;
+import java.math.MathContext;
+import java.util.stream.Stream;
+import java.util.Locale;
+import java.math.BigDecimal;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.model.ClientId;
+import com.google.common.collect.Streams;
+
 import org.kingcobra.bft.GroupStatus.MemberStatus;
 
 /** The rate and the latency of a group, as the console has sampled them in the last quarter of an hour. It is immutable. */

@@ -1,5 +1,8 @@
 package org.kingcobra.console;
 
+import java.time.Duration;
+import java.math.BigDecimal;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;

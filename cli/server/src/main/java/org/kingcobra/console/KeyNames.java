@@ -1,5 +1,11 @@
 package org.kingcobra.console;
 
+import org.kingcobra.mac.Money;
+import org.kingcobra.court.Court;
+import java.util.Comparator;
+import com.google.protobuf.ByteString;
+import java.util.Locale;
+
 import com.google.common.base.Strings;
 import java.util.Collection;
 import java.util.HashMap;

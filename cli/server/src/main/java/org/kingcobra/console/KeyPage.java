@@ -1,5 +1,22 @@
 package org.kingcobra.console;
 
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.bft.Client;
+import java.util.Optional;
+import java.util.List;
+import org.kingcobra.bft.model.ClientId;
+import java.util.ArrayList;
+import com.google.common.collect.Iterables;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.mac.Payment;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.mac.LedgerQueries.HoldingsPage;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.console.ConsolePage.Section;
+
 /** The page of any key: its money, its record with the court, and its cases and channels in the snapshot. */
 final class KeyPage {
     private final Client client;

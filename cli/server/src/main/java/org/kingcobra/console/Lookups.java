@@ -1,5 +1,15 @@
 package org.kingcobra.console;
 
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Client;
+import java.util.Optional;
+import java.util.List;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.court.CourtStatus;
+
 /** Queries for something that may not exist. */
 final class Lookups {
     private static final List<Enum<?>> ABSENT = List.of(

@@ -1,5 +1,7 @@
 package org.kingcobra.console;
 
+import java.util.ArrayList;
+
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;

@@ -1,5 +1,23 @@
 package org.kingcobra.console;
 
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.bft.Client;
+import java.util.List;
+import org.kingcobra.mac.ledger.HopKind;
+import java.time.Instant;
+import java.util.stream.Stream;
+import java.util.Optional;
+import com.google.common.collect.Streams;
+import org.kingcobra.mac.Trail;
+import org.kingcobra.mac.Payment;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.LedgerQueries.CoinState;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.console.ConsolePage.Section;
+
 /** The pages of a payment and of a coin. */
 final class MoneyPages {
     static final int COINS_SHOWN = 24;
@@ -102,7 +120,9 @@ final class MoneyPages {
 
     private static String describe(HopKind kind) {
         return switch (kind) {
-            case MINTED, TRANSFERRED, PAID -> Html.words(kind);
+            case MINTED, TRANSFERRED -> Html.words(kind);
+ case SENT -> "paid";
+ case PAID -> "paid through a service";
             case RELEASED -> "released from escrow";
             case EXCHANGED -> "handed in for change";
             case CHANGED -> "issued as change";

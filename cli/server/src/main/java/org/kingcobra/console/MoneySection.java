@@ -1,5 +1,14 @@
 package org.kingcobra.console;
 
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Supply;
+import java.util.stream.Stream;
+import org.kingcobra.mac.Payment;
+import org.kingcobra.console.ConsoleSnapshot.MoneyState;
+import org.kingcobra.console.ConsolePage.Section;
+
 /** The supply of money, and the newest payments. */
 final class MoneySection {
     private static final int SHOWN = 6;

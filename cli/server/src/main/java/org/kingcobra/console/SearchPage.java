@@ -1,5 +1,21 @@
 package org.kingcobra.console;
 
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.bft.Client;
+import java.util.regex.Matcher;
+import java.util.Optional;
+import java.util.List;
+import com.google.common.collect.Streams;
+import org.kingcobra.bft.model.ClientId;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.Locale;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.console.ConsolePage.Detail;
+
 /** Finds names in the snapshot, and numbers in the group. It scans no record of the group. */
 final class SearchPage {
     static final int QUERY_MAX = 128;

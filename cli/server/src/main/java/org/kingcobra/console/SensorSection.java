@@ -1,15 +1,14 @@
 package org.kingcobra.console;
 
-import com.google.common.collect.Streams;
-import java.math.BigDecimal;
-import java.time.Instant;
+import org.kingcobra.fusion.service.ChannelSummary;
+import java.time.temporal.ChronoUnit;
+import org.kingcobra.bft.model.ClientId;
+import java.util.ArrayList;
+import com.google.common.collect.Lists;
+
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;

@@ -1,5 +1,30 @@
 package org.kingcobra.console;
 
+import org.kingcobra.bft.Client;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.bft.Standing;
+import java.util.Optional;
+import org.kingcobra.fusion.service.ChannelSummary;
+import com.google.common.collect.Streams;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.request.MarketLimits;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.Set;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
+import org.kingcobra.request.MarketCommands.TypeSupply;
+import org.kingcobra.request.MarketCommands.ListTypes;
+import org.kingcobra.court.CourtCommands.LookUpRules;
+
 import org.kingcobra.console.ServiceWarning.Kind;
 
 /**

@@ -1,5 +1,7 @@
 package org.kingcobra.console;
 
+import java.util.ArrayList;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;

@@ -1,5 +1,23 @@
 package org.kingcobra.console;
 
+import java.util.Collections;
+import com.google.common.collect.Iterables;
+import java.time.Duration;
+import java.util.List;
+import java.time.Instant;
+import java.util.stream.LongStream;
+import java.time.format.DateTimeFormatter;
+import java.util.stream.Stream;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import com.google.common.collect.Lists;
+import java.util.stream.IntStream;
+import java.time.ZoneOffset;
+
 /**
  * A line with a band over time, with both axes. The plot stretches to its box and the labels do not, so one markup is
  * readable at any width. The values are decimals, because a double cannot tell large readings apart.

@@ -1,5 +1,7 @@
 package org.kingcobra.console;
 
+import java.util.function.Predicate;
+
 import static org.kingcobra.console.Html.fact;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;

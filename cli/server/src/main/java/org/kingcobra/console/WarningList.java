@@ -1,5 +1,7 @@
 package org.kingcobra.console;
 
+import java.util.List;
+
 /** The warnings at the top of the overview. They have none of the colours of evidence, because they accuse nobody. */
 final class WarningList {
     private static final int SHOWN = 2;

@@ -1,5 +1,7 @@
 package org.kingcobra.server;
 
+import org.kingcobra.cli.console.ConsoleCommand;
+
 import java.util.List;
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;

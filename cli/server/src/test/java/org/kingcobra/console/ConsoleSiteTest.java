@@ -1,5 +1,29 @@
 package org.kingcobra.console;
 
+import org.kingcobra.bft.Client;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
+import java.time.Instant;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.nio.charset.StandardCharsets;
+import com.google.common.collect.Maps;
+import org.kingcobra.bft.testing.ServiceHarness;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.kingcobra.bft.model.ClientId;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
+import java.util.stream.IntStream;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.Set;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+
 import java.net.URLEncoder;
 import static org.kingcobra.console.ConsolePageTest.assertHas;
 import static org.kingcobra.console.ConsolePageTest.assertLacks;

@@ -1,12 +1,19 @@
 package org.kingcobra.console;
 
+import org.kingcobra.mac.Money;
+import java.math.BigDecimal;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.time.Instant;
+import org.kingcobra.fusion.service.SensorValue;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
+import org.kingcobra.request.MarketCommands.Buy;
+
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,25 +45,16 @@ import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.court.client.Litigant;
-import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
-import org.kingcobra.fusion.service.ChannelRules.CloseRule;
-import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
-import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
-import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionService;
-import org.kingcobra.fusion.service.Reading;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.request.TypeId;

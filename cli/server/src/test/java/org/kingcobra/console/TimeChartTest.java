@@ -1,8 +1,17 @@
 package org.kingcobra.console;
 
+import java.time.Duration;
+import java.util.List;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.Collectors;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import static org.kingcobra.console.ConsolePageTest.assertHas;
-import static org.kingcobra.console.ConsolePageTest.assertLacks;
-import static org.kingcobra.console.ConsolePageTest.between;
 
 class TimeChartTest {
     private static final Instant START = Instant.parse("2027-01-15T08:00:00Z");

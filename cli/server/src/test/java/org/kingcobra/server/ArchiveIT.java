@@ -1,5 +1,8 @@
 package org.kingcobra.server;
 
+import java.time.Duration;
+import org.awaitility.Awaitility;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

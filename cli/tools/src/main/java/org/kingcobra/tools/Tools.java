@@ -2,7 +2,6 @@ package org.kingcobra.tools;
 
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;
-import org.kingcobra.cli.console.ConsoleCommand;
 import org.kingcobra.cli.demo.DemoCommand;
 import org.kingcobra.cli.equilibrium.EquilibriumCommand;
 import org.kingcobra.cli.flow.ExportCommand;

@@ -1,5 +1,9 @@
 package org.kingcobra.cli.console;
 
+import org.kingcobra.bft.Address;
+import java.net.InetSocketAddress;
+import org.kingcobra.cli.monitor.MonitorServer;
+
 import com.google.protobuf.ByteString;
 import java.io.PrintWriter;
 import java.time.Duration;

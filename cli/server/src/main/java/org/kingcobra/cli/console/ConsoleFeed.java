@@ -1,5 +1,13 @@
 package org.kingcobra.cli.console;
 
+import org.kingcobra.console.ServiceHealth;
+import java.util.concurrent.atomic.AtomicReference;
+import org.kingcobra.bft.Query;
+import java.time.Instant;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.console.GroupActivity;
+import org.kingcobra.console.ConsoleSite;
+
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
@@ -8,7 +16,6 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,10 +28,8 @@ import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.console.ConsolePage;
 import org.kingcobra.console.ConsoleReader;
 import org.kingcobra.console.ConsoleSnapshot;
-import org.kingcobra.court.CourtCommands.LookUpVerdict;
 
 /** Gives the server the pages, receipts and health of one group. It is safe to use from any thread. */
 final class ConsoleFeed implements AutoCloseable {

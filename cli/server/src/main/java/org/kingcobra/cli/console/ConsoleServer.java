@@ -1,5 +1,25 @@
 package org.kingcobra.cli.console;
 
+import java.net.InetSocketAddress;
+import java.util.regex.Matcher;
+import java.util.List;
+import java.util.Map;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.regex.Pattern;
+import com.google.protobuf.ByteString;
+import java.util.concurrent.CompletionException;
+import org.kingcobra.cli.UsageException;
+import com.google.common.collect.Maps;
+import org.kingcobra.console.ConsolePage;
+import java.util.Optional;
+import org.kingcobra.bft.RefusedException;
+import io.netty.handler.codec.http.FullHttpResponse;
+import org.kingcobra.cli.monitor.HttpPort;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.console.ConsoleSite;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import static java.nio.charset.StandardCharsets.UTF_8;
 

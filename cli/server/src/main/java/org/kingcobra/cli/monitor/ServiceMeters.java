@@ -1,5 +1,13 @@
 package org.kingcobra.cli.monitor;
 
+import org.kingcobra.console.ServiceHealth;
+import java.util.Optional;
+import java.util.List;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import java.util.Locale;
+import org.kingcobra.console.ServiceWarning;
+
 import io.micrometer.core.instrument.Gauge;
 
 /** The warnings of {@link ServiceHealth} as metrics. No label holds a client's text, so the number of series is fixed. */

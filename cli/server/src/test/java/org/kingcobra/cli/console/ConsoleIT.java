@@ -1,5 +1,12 @@
 package org.kingcobra.cli.console;
 
+import org.kingcobra.server.KingCobra;
+import org.kingcobra.cli.FreeHosts;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+
 import org.openqa.selenium.Keys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -60,7 +67,6 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.tools.Tools;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;

@@ -1,5 +1,13 @@
 package org.kingcobra.cli.monitor;
 
+import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ConsoleTown;
+import java.time.Duration;
+import org.kingcobra.bft.testing.ServiceHarness;
+import java.util.Optional;
+import java.time.Instant;
+import java.util.regex.Pattern;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 

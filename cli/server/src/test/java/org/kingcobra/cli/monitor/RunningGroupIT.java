@@ -1,5 +1,11 @@
 package org.kingcobra.cli.monitor;
 
+import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.bft.model.Digest;
+import java.util.Optional;
+import java.util.Map;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,5 +1,15 @@
 package org.kingcobra.cli.demo;
 
+import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
+import org.kingcobra.picture.FlowPicture;
+import org.kingcobra.mac.Money;
+import org.kingcobra.court.Court;
+import org.kingcobra.mac.ledger.HopKind;
+import java.util.Map;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.MacClient;
+import java.util.Set;
+
 import com.google.common.collect.Iterators;
 import java.util.List;
 import org.kingcobra.console.ConsolePage;
