@@ -133,7 +133,7 @@ public final class ConsolePage {
                         snapshot.group().abbreviated(),
                         Html.when(
                                 isLive,
-                                "<form role='search' action='/search'><input id='query' type='search' name='q' value='{}' maxlength='{}' aria-label='Search' placeholder='Search name, key or number' required></form>",
+                                "<form role='search' action='/search'><input id='query' type='search' name='q' value='{}' maxlength='{}' aria-label='Search' placeholder='Find name, key, number' required></form>",
                                 query,
                                 SearchPage.QUERY_MAX),
                         home,
@@ -191,7 +191,7 @@ public final class ConsolePage {
                 .filter(words -> !words.isEmpty() && snapshot.readAt().isPresent())
                 .toList();
         return Html.of("""
-                <p>At least f+1 replicas have given each fact on this page, except where it says <span class='claim'>own claim</span>.
+                <p>At least f+1 replicas have given each fact on this page, except the latency, and where it says <span class='claim'>own claim</span>.
                 A <b>bold</b> name is the operator's. A name in <q>quotation marks</q> was chosen by a member, and proves nothing: compare the key.</p>{}
                 """, Html.when(!absent.isEmpty(), "<p>This group has {}.</p>", String.join(", ", absent)));
     }

@@ -52,7 +52,9 @@ final class KeyNames {
         snapshot.court().stream().flatMap(CourtState::records).forEach(record -> {
             keys.add(hex(record.key()));
             if (!record.name().isEmpty()) {
-                chosen.put(record.key(), record.name());
+                // The court names an arbiter by the digits that follow each name here anyway.
+ boolean isDefault = record.name().equals("arbiter " + record.key().abbreviated());
+ chosen.put(record.key(), isDefault ? "arbiter" : record.name());
             }
         });
         snapshot.money().ifPresent(money -> money.payments().forEach(payment -> keys.addAll(List.of(hex(payment.from()), hex(payment.to())))));

@@ -157,7 +157,7 @@ final class SensorSection {
         return Html.number(unit.decimal(fused.bounds().lo())) + " to " + Html.number(unit.decimal(fused.bounds().hi()));
     }
 
-    /** A period without a value leaves a gap. An owner may close rounds in any order. */
+    /** The line breaks where the channel has missed three rounds. An owner may close rounds in any order. */
     private static Html chart(List<ClosedRound> rounds, ChannelRules rules) {
         ChannelRules.Unit unit = rules.unit();
         List<TimeChart.Point> points = new ArrayList<>();
@@ -174,6 +174,6 @@ final class SensorSection {
         return TimeChart.of(
                 "Value and bounds" + (unit.name().isEmpty() ? "" : " in " + unit.name()),
                 points,
-                rules.closeRule().hasPeriod() ? rules.closeRule().period() : ChronoUnit.YEARS.getDuration());
+                rules.closeRule().hasPeriod() ? rules.closeRule().period().multipliedBy(ServiceHealth.MISSED_ROUNDS) : ChronoUnit.YEARS.getDuration());
     }
 }

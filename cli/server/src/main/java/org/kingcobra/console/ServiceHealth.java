@@ -40,7 +40,7 @@ public record ServiceHealth(
         Optional<List<ChannelSummary>> channels,
         List<TypeSupply> types,
         Optional<List<MemberRecord>> members) {
-    private static final int MISSED_ROUNDS = 3;
+    static final int MISSED_ROUNDS = 3;
 
     /** Rounds close by agreed time, which is behind the reader's clock. */
     private static final Duration CLOCK_SLACK = Duration.ofSeconds(10);

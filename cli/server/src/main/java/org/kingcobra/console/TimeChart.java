@@ -84,19 +84,17 @@ final class TimeChart {
     private Html html(String label, Duration gap) {
         return Html.of(
                 """
-                <figure class='chart'><div class='axis'>{}</div><svg role='img' aria-label='{}'>\
-                <svg viewBox='0 0 {} {}' preserveAspectRatio='none'><path class='grid' d='{}'/>{}{}</svg>{}</svg>\
+                <figure class='chart'><div class='axis'>{}</div><svg role='img' aria-label='{}'>{}\
+                <svg viewBox='0 0 {} {}' preserveAspectRatio='none'><path class='grid' d='{}'/>{}{}</svg></svg>\
                 <figcaption><bdi>{}</bdi>, until {}</figcaption></figure>""",
                 IntStream.rangeClosed(0, steps)
                         .mapToObj(i -> Html.of(
                                 "<span>{}</span>", Html.number(bottom.add(step.multiply(BigDecimal.valueOf(i)))))),
-                label,
-                SIZE,
+                label, times(), SIZE,
                 SIZE,
                 IntStream.rangeClosed(0, steps).mapToObj(i -> "M0," + (i * SIZE / steps) + "h" + SIZE),
                 runs(gap).stream().map(this::run),
                 points.stream().map(this::tip),
-                times(),
                 label,
                 Iterables.getLast(points).at);
     }

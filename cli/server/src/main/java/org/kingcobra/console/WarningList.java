@@ -16,14 +16,14 @@ final class WarningList {
 
     Html html() {
         return Html.of(
-                "<div class='kinds' id='warnings'>{}</div>",
+                "<div id='warnings'>{}</div>",
                 health.warningsByKind().entrySet().stream().map(each -> card(each.getKey(), each.getValue())));
     }
 
     private Html card(ServiceWarning.Kind kind, List<ServiceWarning> warnings) {
         String id = Html.words(kind).replace(' ', '-');
         return Html.of(
-                "<div class='warning' id='{}'><div><h3>{}</h3>{}<small>{}</small></div></div>",
+                "<div class='warning' id='{}'><div><h3>{}</h3><div>{}</div><small>{}</small></div></div>",
                 id,
                 health.headline(kind, warnings.size()),
                 Html.capped(id + "-more", warnings, SHOWN, some -> Html.of("<ul>{}</ul>", some.stream().map(this::line))),
