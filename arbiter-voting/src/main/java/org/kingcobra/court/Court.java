@@ -179,7 +179,7 @@ public final class Court implements StandingRegistry, MarketCourt {
                     + ", up to round " + accused.round();
             verdicts.alarm(
                     new ScoreKey(accused.sensor(), Offence.named(Verdict.FALSE_READINGS)),
-                    Verdict.Alarm.of(ContractScore.TEST, observed, "an honest sensor misses the region, which up to tau faulty ones can move,"),
+                    Verdict.Alarm.of(ContractScore.TEST, observed, "at most tau sensors are faulty, and an honest one misses the true value"),
                     call);
         }
     }

@@ -1,5 +1,8 @@
 package org.kingcobra.docs;
 
+import java.io.IOException;
+import org.kingcobra.launcher.Launcher;
+
 import java.util.stream.Stream;
 import java.net.URI;
 
@@ -47,6 +50,7 @@ class ArbitrationIT {
 
     private final List<ReplicaServer> replicas = new ArrayList<>();
     private final ExecutorService background = Executors.newCachedThreadPool();
+    private final List<Process> processes = new ArrayList<>();
     private String request = "";
     private String gateway = "";
 
@@ -55,17 +59,30 @@ class ArbitrationIT {
 
     @AfterEach
     void stop() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
         background.shutdownNow();
         assertTrue(MoreExecutors.shutdownAndAwaitTermination(background, Duration.ofMinutes(1)));
         replicas.forEach(ReplicaServer::close);
     }
 
     private CommandRun run(String line) {
+        return CommandRun.of(words(line).toArray(String[]::new));
+    }
+
+    private List<String> words(String line) {
         List<String> words = new ArrayList<>(Splitter.on(' ')
                 .splitToList(line.replace("alice/...", request).replace(GATEWAY, gateway)
                         .replace("./judge.sh", folder.resolve("judge.sh").toString())));
         words.add(1, "--config=" + folder.resolve(GroupConfig.FILE_NAME));
-        return CommandRun.of(words.toArray(String[]::new));
+        return words;
+    }
+
+    /** A gateway ends only with its process. */
+    private void startProcess(String line) throws IOException {
+        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Launcher.class.getName()));
+        command.addAll(words(line));
+        processes.add(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(folder.resolve("gateway.log").toFile()).start());
     }
 
     @Test
@@ -86,7 +103,9 @@ class ArbitrationIT {
 
         gateway = FreeHosts.of(1);
         for (MatchResult step : STEP.matcher(page).results().toList()) {
-            if (step.group(3) != null) {
+            if (step.group().contains(GATEWAY)) {
+                startProcess(step.group(3));
+            } else if (step.group(3) != null) {
                 background.execute(() -> System.err.println(run(step.group(3))));
             } else {
                 check(step.group(1), step.group(2));
