@@ -95,7 +95,7 @@ public final class Ledger implements Service, StakeRegistry {
         ReceiptBook receipts = new ReceiptBook(state, escrows, service);
         transactionCommands = new TransactionCommands(state, rule, receipts, service);
         reaper = new Reaper(state, rule, space);
-        queries = new QueryHandler(state, escrows, rootProofs);
+        queries = new QueryHandler(state, escrows, book, rootProofs);
         PaymentCommands payments = new PaymentCommands(state, escrowCommands, index, change, reaper);
 
         service.temporaryRefusals(

@@ -36,6 +36,10 @@ final class PaymentBook {
     /** More than one, so that the book shrinks after a recovery into a smaller group. */
     private static final int FORGOTTEN_AT_ONCE = 2;
 
+    private static final int BUFFERED_PAYMENTS = 1_024;
+    private static final int BUFFERED_STEPS = 64;
+    private static final int PAYMENTS_PER_STEP = 4;
+
     /** @param payer a participant number, or 0 for new coins */
     private record Movement(int payer, int payee, long firstHop, int coins) {}
 
@@ -137,6 +141,11 @@ final class PaymentBook {
         Payment payment = payments.remove(oldest.payment).orElseThrow();
         lines.remove(new LineKey(state.participants.number(payment.from()), payment.number()));
         lines.remove(new LineKey(state.participants.number(payment.to()), payment.number()));
+    }
+
+    /** The cost of digesting the book and its events after a change: the buffers of the maps, and the list of their pages. */
+    long digestSteps() {
+        return (long) BUFFERED_STEPS * Math.min(payments.size(), BUFFERED_PAYMENTS) + payments.size() / PAYMENTS_PER_STEP;
     }
 
     Payment find(PaymentOf query, Requester reader) {

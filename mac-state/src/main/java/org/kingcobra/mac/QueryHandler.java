@@ -60,11 +60,13 @@ final class QueryHandler {
 
     private final LedgerState state;
     private final Escrows escrows;
+    private final PaymentBook book;
     private final StateRootProofs rootProofs;
 
-    QueryHandler(LedgerState state, Escrows escrows, StateRootProofs rootProofs) {
+    QueryHandler(LedgerState state, Escrows escrows, PaymentBook book, StateRootProofs rootProofs) {
         this.state = state;
         this.escrows = escrows;
+        this.book = book;
         this.rootProofs = rootProofs;
     }
 
@@ -144,6 +146,7 @@ final class QueryHandler {
         long steps = (long) OPENING_STEPS
                 + state.coins.count()
                 + state.participants.size()
+                + book.digestSteps()
                 + (long) ESCROW_STEPS * escrows.all().size();
         state.work.spend(Math.min(steps, StateRootProofs.STEPS_MAX));
         Trail trail = trail(new TrailOf(command.coin(), command.fromHop()));

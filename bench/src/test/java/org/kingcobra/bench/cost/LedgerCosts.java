@@ -107,6 +107,12 @@ public final class LedgerCosts {
                 million(replica);
                 return often(EVE, new Money.Pay(BOB.id(), COINS));
             })
+            .add("trail with proof, after each payment", replica -> {
+                replica.execute(MINT, new Mint(5_000, 1, EVE.id())).orThrow();
+                Money.Pay pay = new Money.Pay(BOB.id(), 1);
+                done(eachAlone(replica, EVE, Collections.nCopies(900, NamedRequest.payloadOf(pay))));
+                return requests(EVE, 200, i -> i % 2 == 0 ? pay : new ProveTrail(new CoinId(1), 0));
+            })
             .add("merge", replica -> {
                 million(replica);
                 return often(EVE, new LedgerCommands.MergeCoins());
