@@ -36,6 +36,9 @@ final class PaymentBook {
     /** More than one, so that the book shrinks after a recovery into a smaller group. */
     private static final int FORGOTTEN_AT_ONCE = 2;
 
+    /** The cost of finding the keys of a payment, and of copying its records. Writes cost extra. */
+    private static final int PAYMENT_STEPS = 1_024;
+
     private static final int BUFFERED_PAYMENTS = 1_024;
     private static final int BUFFERED_STEPS = 64;
     private static final int PAYMENTS_PER_STEP = 4;
@@ -92,6 +95,7 @@ final class PaymentBook {
     }
 
     private Payment add(Movement moved, long amount, String reference, Invocation call) {
+        state.work.spend(PAYMENT_STEPS);
         int payer = moved.payer;
         int payee = moved.payee;
         lastNumber.set(Math.max(lastNumber.get(), call.context().idFloor()) + 1);
