@@ -262,12 +262,14 @@ final class CoinOperations {
         LedgerStatus expected = amount <= model.balance(payer) ? ifCovered : LedgerStatus.INSUFFICIENT_FUNDS;
         long[] balances = IntStream.range(0, Step.PARTICIPANTS).mapToLong(model::balance).toArray();
         Money.Pay pay = new Money.Pay(PEOPLE.get(step.receiver()), amount);
+        if (!expected.isDone()) {
+            answered(expected, execute(PEOPLE.get(payer), pay));
+            return;
+        }
         long hopsBefore = ask(new LedgerQueries.HopCount()).hops();
         answered(expected, amount % 2 == 0 ? ledger.executeAsService(PEOPLE.get(payer), pay) : execute(PEOPLE.get(payer), pay));
-        if (expected.isDone()) {
-            balances[payer] -= amount;
-            balances[step.receiver()] += amount;
-        }
+        balances[payer] -= amount;
+        balances[step.receiver()] += amount;
         if (step.joined()) {
             answered(LedgerStatus.DONE, execute(PEOPLE.get(step.receiver()), new LedgerCommands.MergeCoins()));
         }

@@ -240,7 +240,7 @@ class VerifyCommandTest {
                 verify(again.receipts().last().orElseThrow().file()));
         assertEquals(
                 Optional.empty(),
-                run("bob", "send 999 alice", Optional.empty()).receipts().last());
+                run("bob", "reply alice/00000001-000000000001-00000000001 goods", Optional.empty()).receipts().last());
     }
 
     @Test
