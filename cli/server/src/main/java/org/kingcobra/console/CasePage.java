@@ -1,16 +1,16 @@
 package org.kingcobra.console;
 
 import java.util.Arrays;
-import org.kingcobra.bft.Client;
-import org.kingcobra.court.Verdict;
-import org.kingcobra.court.CourtCase;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.court.Matter;
-import org.kingcobra.court.CourtCommands.LookUpVerdict;
-import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.Verdict;
 
 /** The page of an open case, and later of its verdict. A verdict by proof or alarm has such a page too. */
 final class CasePage {
@@ -47,29 +47,38 @@ final class CasePage {
                         "Nothing has been found yet."),
                 Arrays.stream(CourtCase.Phase.values())
                         .map(phase -> Html.of(
-                                "<li aria-current='{}'>{}</li>", phase == open.phase() ? "step" : "false", Html.words(phase))),
+                                "<li aria-current='{}'>{}</li>",
+                                phase == open.phase() ? "step" : "false",
+                                Html.words(phase))),
                 Html.fact(
                         "Waits for",
-                        Html.of("{}: {}<small>until {}</small>", CaseSection.step(open), names.list(open.awaited()), open.deadline())),
+                        Html.of(
+                                "{}: {}<small>until {}</small>",
+                                CaseSection.step(open),
+                                names.list(open.awaited()),
+                                open.deadline())),
                 Html.fact("Claimant", names.of(matter.claimant())),
                 verdicts.hearing(matter, open.panels()));
     }
 
     private Html closed(Verdict verdict) {
         EvidenceStyle style = EvidenceStyle.of(verdict.evidenceClass());
-        String ground =
-                switch (style) {
-                    case PROOF -> "Proof of";
-                    case STATISTICS -> "Alarm for";
-                    case TESTIMONY -> "Claim of";
-                };
+        String ground = switch (style) {
+            case PROOF -> "Proof of";
+            case STATISTICS -> "Alarm for";
+            case TESTIMONY -> "Claim of";
+        };
         return Html.of(
                 "{}<dl class='card {}'>{}{}</dl>",
                 Html.heading(
-                        "Case " + verdict.number(), title(ground, verdict.offence(), verdict.accused()), style.badge(), verdict.at()),
+                        "Case " + verdict.number(),
+                        title(ground, verdict.offence(), verdict.accused()),
+                        style.badge(),
+                        verdict.at()),
                 style.cssClass(),
                 verdict.outcome()
-                        .map(outcome -> Html.fact("Outcome", Html.of("<b class='sentence'>{}</b>", VerdictSection.gist(verdict)))),
+                        .map(outcome -> Html.fact(
+                                "Outcome", Html.of("<b class='sentence'>{}</b>", VerdictSection.gist(verdict)))),
                 verdicts.facts(verdict));
     }
 

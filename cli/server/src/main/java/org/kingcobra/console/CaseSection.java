@@ -1,9 +1,8 @@
 package org.kingcobra.console;
 
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
-
-import java.util.List;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.court.CourtCase;
@@ -53,12 +52,18 @@ final class CaseSection {
                         "cases",
                         "Cases",
                         "An open case is only a claim."
-                                + (isCut(court) ? " Only the group's oldest " + ConsoleReader.OPEN_CASES_MAX + " were searched." : ""),
+                                + (isCut(court)
+                                        ? " Only the group's oldest " + ConsoleReader.OPEN_CASES_MAX + " were searched."
+                                        : ""),
                         own.isEmpty() ? Html.none("It has no part in those.") : table(own)));
     }
 
     private Html table(List<CourtCase> cases) {
-        return Html.folded("cases-more", cases, SHOWN, some -> Html.table("", COLUMNS, some.stream().map(this::row)));
+        return Html.folded(
+                "cases-more",
+                cases,
+                SHOWN,
+                some -> Html.table("", COLUMNS, some.stream().map(this::row)));
     }
 
     private Html row(CourtCase open) {
@@ -70,7 +75,8 @@ final class CaseSection {
                         COLUMNS,
                         List.of(
                                 Html.of(
-                                        "{} <bdi>{}</bdi><small>{}</small>", names.link(CasePage.path(open.number()), "#" + open.number()),
+                                        "{} <bdi>{}</bdi><small>{}</small>",
+                                        names.link(CasePage.path(open.number()), "#" + open.number()),
                                         matter.offence(),
                                         Html.quoted(matter.subject())),
                                 names.of(matter.accused()),

@@ -1,19 +1,19 @@
 package org.kingcobra.console;
 
-import org.kingcobra.bft.Client;
-import java.util.List;
-import org.kingcobra.fusion.service.ClosedRound;
-import org.kingcobra.fusion.service.ChannelRules;
-import org.kingcobra.fusion.service.FusionConfig;
-import java.util.Optional;
-import org.kingcobra.fusion.service.ContractScore;
-import java.math.BigDecimal;
-import org.kingcobra.fusion.FusionResult;
 import com.google.common.collect.Iterables;
-import org.kingcobra.fusion.service.FusionRequests.GetLatest;
-import org.kingcobra.console.ConsoleSnapshot.ChannelState;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.ConsoleSnapshot.ChannelState;
+import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.ContractScore;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 
 /** The page of a channel: its results over time, its rules, and all its sensors. */
 final class ChannelPage {
@@ -38,7 +38,8 @@ final class ChannelPage {
 
     /** The results are those before a round, or with 0 the newest. */
     Optional<Detail> read(String name, long before) {
-        return ChannelState.read(client, new GetLatest(name, ROUNDS, Optional.of(before).filter(round -> round > 0)))
+        return ChannelState.read(
+                        client, new GetLatest(name, ROUNDS, Optional.of(before).filter(round -> round > 0)))
                 .map(channel -> new Detail(
                         "Channel " + name,
                         head(channel, before),
@@ -47,8 +48,13 @@ final class ChannelPage {
                                         "sensors",
                                         "Sensors",
                                         "The bar is a sensor's score, which raises an alarm when it is full. The premise is that "
-                                                + ContractScore.premise(channel.sensors().config().rules().tau()) + ".",
-                                        Html.of("<div class='card'>{}</div>", parts.sensors(channel, ROWS_SHOWN, Integer.MAX_VALUE))),
+                                                + ContractScore.premise(channel.sensors()
+                                                        .config()
+                                                        .rules()
+                                                        .tau()) + ".",
+                                        Html.of(
+                                                "<div class='card'>{}</div>",
+                                                parts.sensors(channel, ROWS_SHOWN, Integer.MAX_VALUE))),
                                 results(channel))));
     }
 
@@ -63,15 +69,33 @@ final class ChannelPage {
                         config.channel(),
                         parts.setting(config),
                         rules.closeRule().hasPeriod()
-                                ? "a round every " + BigDecimal.valueOf(rules.closeRule().period().toMillis(), 3).stripTrailingZeros().toPlainString() + " s"
+                                ? "a round every "
+                                        + BigDecimal.valueOf(
+                                                        rules.closeRule()
+                                                                .period()
+                                                                .toMillis(),
+                                                        3)
+                                                .stripTrailingZeros()
+                                                .toPlainString()
+                                        + " s"
                                 : "its owner closes the rounds",
-                        rules.halfWidth().map(half -> Html.of("half-width {} <bdi>{}</bdi>", Html.number(half), rules.unit().name()))),
+                        rules.halfWidth()
+                                .map(half -> Html.of(
+                                        "half-width {} <bdi>{}</bdi>",
+                                        Html.number(half),
+                                        rules.unit().name()))),
                 health.warnings().stream()
-                        .filter(warning -> warning.kind() == ServiceWarning.Kind.STALE_CHANNEL && warning.subject().equals(config.channel()))
+                        .filter(warning -> warning.kind() == ServiceWarning.Kind.STALE_CHANNEL
+                                && warning.subject().equals(config.channel()))
                         .map(warning -> Html.of(
-                                "<p class='warning'><span><b>This channel is stale:</b> {}. {}</span></p>", warning.reason(), warning.kind().advice())),
+                                "<p class='warning'><span><b>This channel is stale:</b> {}. {}</span></p>",
+                                warning.reason(),
+                                warning.kind().advice())),
                 parts.values(channel),
-                Html.pager(path(config.channel()), before, rounds.size() < ROUNDS ? 0 : Iterables.getLast(rounds).round()));
+                Html.pager(
+                        path(config.channel()),
+                        before,
+                        rounds.size() < ROUNDS ? 0 : Iterables.getLast(rounds).round()));
     }
 
     private static Section results(ChannelState channel) {
@@ -79,14 +103,19 @@ final class ChannelPage {
         return new Section(
                 "results",
                 "Results",
-                "Newest first. The channel keeps " + Html.number(rules.keptResultsMax()) + ". A round without a reading has no result.",
+                "Newest first. The channel keeps " + Html.number(rules.keptResultsMax())
+                        + ". A round without a reading has no result.",
                 channel.rounds().isEmpty()
                         ? Html.none("There is no result to show.")
                         : Html.folded(
                                 "results-more",
                                 channel.rounds(),
                                 ROWS_SHOWN,
-                                some -> Html.table(COLUMNS, some.stream().map(round -> cells(round, rules)).toList())));
+                                some -> Html.table(
+                                        COLUMNS,
+                                        some.stream()
+                                                .map(round -> cells(round, rules))
+                                                .toList())));
     }
 
     private static List<Object> cells(ClosedRound round, ChannelRules rules) {

@@ -1,17 +1,16 @@
 package org.kingcobra.console;
 
-import java.util.stream.Collectors;
-import java.util.Arrays;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.Resources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
 
@@ -32,7 +31,8 @@ public final class ConsolePage {
     private static final String POLICY = "default-src 'none'; base-uri 'none'; img-src data:; style-src " + hash(STYLE);
 
     /** The Content-Security-Policy of a live page. It allows the page's own style and script, and requests to its origin. */
-    public static final String LIVE_POLICY = POLICY + "; form-action 'self'; script-src " + hash(SCRIPT) + "; connect-src 'self'";
+    public static final String LIVE_POLICY =
+            POLICY + "; form-action 'self'; script-src " + hash(SCRIPT) + "; connect-src 'self'";
 
     /**
      * One section of a page. The page's policy blocks styles and scripts in its body.
@@ -60,7 +60,8 @@ public final class ConsolePage {
     private final String policy;
     private final Optional<String> problem;
 
-    private ConsolePage(ConsoleSnapshot snapshot, KeyNames names, boolean isLive, String policy, Optional<String> problem) {
+    private ConsolePage(
+            ConsoleSnapshot snapshot, KeyNames names, boolean isLive, String policy, Optional<String> problem) {
         this.snapshot = snapshot;
         this.names = names;
         this.isLive = isLive;
@@ -93,7 +94,8 @@ public final class ConsolePage {
 
     String overview(List<Section> extra, Html activity) {
         SummarySection summary = new SummarySection(snapshot, names);
-        List<Section> sections = Stream.concat(extra.stream(), sections(activity)).toList();
+        List<Section> sections =
+                Stream.concat(extra.stream(), sections(activity)).toList();
         return document(String.join(" ", summary.headline()), Html.EMPTY, summary.html(), sections, "");
     }
 
@@ -155,7 +157,8 @@ public final class ConsolePage {
                         court.map(state -> new MemberSection(state, names, health.now()).section()),
                         court.map(state -> new CaseSection(state, names).section()),
                         new VerdictSection(snapshot, names, isLive).section(),
-                        health.channels().map(all -> new SensorSection(health, names).section(all, snapshot.channels())),
+                        health.channels()
+                                .map(all -> new SensorSection(health, names).section(all, snapshot.channels())),
                         court.map(state -> new TreeSection(state, names).section()),
                         snapshot.money().map(money -> new MoneySection(names).section(money)),
                         court.map(state -> new AdviceSection(state, names).section()))

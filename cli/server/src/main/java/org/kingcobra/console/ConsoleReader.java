@@ -1,14 +1,10 @@
 package org.kingcobra.console;
 
-import java.util.Comparator;
-import org.kingcobra.fusion.service.ChannelSummary;
-import org.kingcobra.fusion.service.FusionRequests.GetLatest;
-import org.kingcobra.mac.LedgerQueries.RecentPayments;
-
 import com.google.common.collect.ImmutableSortedSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +30,9 @@ import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.fusion.service.ChannelSummary;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 
 /**
@@ -80,7 +79,7 @@ public final class ConsoleReader {
      */
     public ConsoleSnapshot read(Instant now) {
         ServiceHealth health = ServiceHealth.read(client, names, now);
- return new ConsoleSnapshot(
+        return new ConsoleSnapshot(
                 client.groupId(),
                 names,
                 Optional.of(now),
@@ -109,7 +108,8 @@ public final class ConsoleReader {
                 court.openCases(OPEN_CASES_MAX),
                 convictions,
                 court.decisions(DECISIONS_MAX),
-                lifts, client.call(new LookUpTree()),
+                lifts,
+                client.call(new LookUpTree()),
                 merit);
     }
 
@@ -176,7 +176,8 @@ public final class ConsoleReader {
                         .thenComparing(channel -> channel.alarmed() == 0))
                 .limit(CHANNELS_MAX)
                 .flatMap(channel ->
-                        ChannelState.read(client, new GetLatest(channel.channel(), ROUNDS_SHOWN, Optional.empty())).stream())
+                        ChannelState.read(client, new GetLatest(channel.channel(), ROUNDS_SHOWN, Optional.empty()))
+                                .stream())
                 .toList();
     }
 }

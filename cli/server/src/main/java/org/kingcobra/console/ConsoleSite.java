@@ -1,15 +1,15 @@
 package org.kingcobra.console;
 
-import org.kingcobra.mac.CoinId;
+import com.google.common.base.Ascii;
 import com.google.common.primitives.Longs;
-import org.kingcobra.bft.Client;
-import java.util.regex.Matcher;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import com.google.common.base.Ascii;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.mac.CoinId;
 
 /**
  * The live pages of one snapshot, by their addresses. The overview shows the snapshot. Any other page takes names from it, and
@@ -66,7 +66,8 @@ public final class ConsoleSite {
                 : detail(path, parameters);
         Detail absent = Detail.message(
                 "Not found", "The group has no such record, or no longer keeps it. Check the address, or search.");
-        return new Page(found.isPresent() ? Outcome.FOUND : Outcome.NOT_FOUND, frame.detail(found.orElse(absent), query));
+        return new Page(
+                found.isPresent() ? Outcome.FOUND : Outcome.NOT_FOUND, frame.detail(found.orElse(absent), query));
     }
 
     private Optional<Detail> detail(String path, Map<String, String> parameters) {
@@ -85,7 +86,8 @@ public final class ConsoleSite {
         long number = Long.parseLong(numbered.group(2));
         return switch (numbered.group(1)) {
             case "coin" -> new MoneyPages(client, names).coin(new CoinId(number), before);
-            case "payment" -> new MoneyPages(client, names).payment(number, snapshot.health().now());
+            case "payment" ->
+                new MoneyPages(client, names).payment(number, snapshot.health().now());
             default -> new CasePage(client, snapshot, names).read(number);
         };
     }

@@ -1,19 +1,15 @@
 package org.kingcobra.console;
 
-import java.util.TreeMap;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.mac.Payment;
-import org.kingcobra.fusion.service.FusionRequests.GetSensors;
-import org.kingcobra.fusion.service.FusionRequests.GetLatest;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -23,6 +19,9 @@ import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Supply;
 
 /**
@@ -84,7 +83,8 @@ public record ConsoleSnapshot(
                     .map(sensors -> new ChannelState(
                             sensors,
                             Lookups.find(client, latest).orElse(List.of()).stream()
-                                    .filter(round -> round.epoch() == sensors.config().epoch())
+                                    .filter(round ->
+                                            round.epoch() == sensors.config().epoch())
                                     .toList()));
         }
     }
@@ -120,12 +120,13 @@ public record ConsoleSnapshot(
                 Optional.empty(),
                 Optional.empty(),
                 new ServiceHealth(Instant.EPOCH, names, Optional.empty(), List.of(), Optional.empty()),
- List.of(),
- Optional.empty());
+                List.of(),
+                Optional.empty());
     }
 
     /** Adds the replicas' own reports, from {@code Clients.status}. */
     public ConsoleSnapshot withStatus(GroupStatus reports) {
-        return new ConsoleSnapshot(group, names, readAt, Optional.of(reports), replicas, court, health, channels, money);
+        return new ConsoleSnapshot(
+                group, names, readAt, Optional.of(reports), replicas, court, health, channels, money);
     }
 }

@@ -1,19 +1,18 @@
 package org.kingcobra.console;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.time.Instant;
-import java.util.TreeMap;
-import java.math.MathContext;
-import java.util.stream.Stream;
-import java.util.Locale;
-import java.math.BigDecimal;
-import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.model.ClientId;
 import com.google.common.collect.Streams;
-
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.MemberStatus;
+import org.kingcobra.bft.model.ClientId;
 
 /** The rate and the latency of a group, as the console has sampled them in the last quarter of an hour. It is immutable. */
 public final class GroupActivity {
@@ -66,7 +65,9 @@ public final class GroupActivity {
     private static List<TimeChart.Point> added(List<TimeChart.Point> points, Instant at, double value) {
         BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(3));
         return Stream.concat(
-                        points.stream().filter(point -> point.at().isAfter(at.minus(KEPT)) && point.at().isBefore(at)),
+                        points.stream()
+                                .filter(point -> point.at().isAfter(at.minus(KEPT))
+                                        && point.at().isBefore(at)),
                         Stream.of(new TimeChart.Point(at, rounded, rounded, rounded)))
                 .toList();
     }
@@ -74,8 +75,16 @@ public final class GroupActivity {
     Html html() {
         return Html.of(
                 "<div class='pair' id='activity'>{}{}</div>",
-                card("Rate", "envelopes/s", "The median of the voters' claims. An envelope holds one or more requests.", rates),
-                card("Latency", "ms", "One ordered request of this console, until a quorum has signed the answer.", latencies));
+                card(
+                        "Rate",
+                        "envelopes/s",
+                        "The median of the voters' claims. An envelope holds one or more requests.",
+                        rates),
+                card(
+                        "Latency",
+                        "ms",
+                        "One ordered request of this console, until a quorum has signed the answer.",
+                        latencies));
     }
 
     private Html card(String title, String unit, String meaning, List<TimeChart.Point> points) {

@@ -1,12 +1,11 @@
 package org.kingcobra.console;
 
-import java.time.Duration;
-import java.math.BigDecimal;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
 import com.google.common.html.HtmlEscapers;
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -104,7 +103,11 @@ public final class Html {
         return of(
                 "{}{}",
                 folded(id, items.subList(0, Math.min(LISTED_MAX, items.size())), shown, view),
-                when(items.size() > LISTED_MAX, "<small>These are the first {} of {}.</small>", LISTED_MAX, number(items.size())));
+                when(
+                        items.size() > LISTED_MAX,
+                        "<small>These are the first {} of {}.</small>",
+                        LISTED_MAX,
+                        number(items.size())));
     }
 
     /** One entry of a {@code dl}. */
@@ -121,7 +124,9 @@ public final class Html {
     static Html heading(String kind, Object title, Object... facts) {
         return of(
                 "<p class='kicker'>{}</p><h1>{}</h1><p class='facts'>{}</p>",
-                kind, title, Stream.of(facts).map(fact -> of("<span>{}</span>", fact)));
+                kind,
+                title,
+                Stream.of(facts).map(fact -> of("<span>{}</span>", fact)));
     }
 
     /** The links below one page of a list. The cursor 0 stands for the newest page, and for no older one. */
@@ -130,7 +135,12 @@ public final class Html {
                 before > 0 || next > 0,
                 "<p class='pager'>{}{}</p>",
                 when(before > 0, "<a href='{}'>Newest</a>", path),
-                when(next > 0, "<a rel='next' href='{}{}before={}'>Older</a>", path, path.contains("?") ? "&" : "?", next));
+                when(
+                        next > 0,
+                        "<a rel='next' href='{}{}before={}'>Older</a>",
+                        path,
+                        path.contains("?") ? "&" : "?",
+                        next));
     }
 
     static Html none(String text) {

@@ -1,16 +1,13 @@
 package org.kingcobra.console;
 
-import org.kingcobra.mac.Money;
-import org.kingcobra.court.Court;
-import java.util.Comparator;
-import com.google.protobuf.ByteString;
-import java.util.Locale;
-
 import com.google.common.base.Strings;
+import com.google.protobuf.ByteString;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -18,6 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
+import org.kingcobra.court.Court;
+import org.kingcobra.mac.Money;
 
 /**
  * Names the keys on a page. A name never stands without the start of its key, and that start grows until no other known
@@ -45,7 +44,6 @@ final class KeyNames {
         });
         trusted.putAll(snapshot.names());
         snapshot.channels().stream()
-                
                 .filter(channel -> isTrusted(channel.sensors().config().owner()))
                 .flatMap(channel -> channel.sensors().config().rules().sensors().stream())
                 .forEach(sensor -> chosen.put(sensor.id(), sensor.name()));
@@ -53,11 +51,14 @@ final class KeyNames {
             keys.add(hex(record.key()));
             if (!record.name().isEmpty()) {
                 // The court names an arbiter by the digits that follow each name here anyway.
- boolean isDefault = record.name().equals("arbiter " + record.key().abbreviated());
- chosen.put(record.key(), isDefault ? "arbiter" : record.name());
+                boolean isDefault =
+                        record.name().equals("arbiter " + record.key().abbreviated());
+                chosen.put(record.key(), isDefault ? "arbiter" : record.name());
             }
         });
-        snapshot.money().ifPresent(money -> money.payments().forEach(payment -> keys.addAll(List.of(hex(payment.from()), hex(payment.to())))));
+        snapshot.money()
+                .ifPresent(money -> money.payments()
+                        .forEach(payment -> keys.addAll(List.of(hex(payment.from()), hex(payment.to())))));
         Stream.concat(trusted.keySet().stream(), chosen.keySet().stream()).forEach(key -> keys.add(hex(key)));
     }
 
@@ -108,7 +109,9 @@ final class KeyNames {
         return keys.stream()
                 .map(KeyNames::parse)
                 .filter(key -> (text.length() >= DIGITS_MIN / 2 && hex(key).startsWith(text))
-                        || trusted.getOrDefault(key, chosen.getOrDefault(key, "")).toLowerCase(Locale.ROOT).contains(text))
+                        || trusted.getOrDefault(key, chosen.getOrDefault(key, ""))
+                                .toLowerCase(Locale.ROOT)
+                                .contains(text))
                 .sorted(Comparator.comparing(key -> !isTrusted(key)));
     }
 

@@ -1,21 +1,21 @@
 package org.kingcobra.console;
 
-import org.kingcobra.mac.LedgerQueries;
-import org.kingcobra.bft.Client;
-import java.util.Optional;
-import java.util.List;
-import org.kingcobra.bft.model.ClientId;
-import java.util.ArrayList;
 import com.google.common.collect.Iterables;
-import org.kingcobra.court.MemberRecord;
-import org.kingcobra.mac.Payment;
-import org.kingcobra.court.CourtCommands.LookUpMember;
-import org.kingcobra.mac.LedgerQueries.HoldingsPage;
-import org.kingcobra.mac.LedgerQueries.HoldingsOf;
-import org.kingcobra.mac.LedgerQueries.RecentPayments;
-import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsPage;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
+import org.kingcobra.mac.Payment;
 
 /** The page of any key: its money, its record with the court, and its cases and channels in the snapshot. */
 final class KeyPage {
@@ -34,7 +34,8 @@ final class KeyPage {
         List<Html> figures = new ArrayList<>();
         List<Section> sections = new ArrayList<>();
         Lookups.find(client, new BalancesOf(List.of(key)))
-                .ifPresent(balances -> figures.add(Html.figure("balance", Html.number(balances.get(0).value()))));
+                .ifPresent(balances -> figures.add(
+                        Html.figure("balance", Html.number(balances.get(0).value()))));
         snapshot.court().ifPresent(court -> {
             MemberRecord member = client.call(new LookUpMember(key));
             if (member.bond() > 0) {
@@ -45,7 +46,9 @@ final class KeyPage {
             new CaseSection(court, names).sectionOf(key).ifPresent(sections::add);
         });
         new VerdictSection(snapshot, names, true).sectionOf(key).ifPresent(sections::add);
-        new SensorSection(snapshot.health(), names).sectionOf(key, snapshot.channels()).ifPresent(sections::add);
+        new SensorSection(snapshot.health(), names)
+                .sectionOf(key, snapshot.channels())
+                .ifPresent(sections::add);
         if (snapshot.money().isPresent()) {
             sections.add(payments(key, before));
             sections.add(coins(key));
@@ -61,7 +64,9 @@ final class KeyPage {
 
     private Section payments(ClientId key, long before) {
         List<Payment> payments = client.call(new RecentPayments(Optional.of(key), before));
-        long next = payments.size() < LedgerQueries.PAGE_PAYMENTS ? 0 : Iterables.getLast(payments).number();
+        long next = payments.size() < LedgerQueries.PAGE_PAYMENTS
+                ? 0
+                : Iterables.getLast(payments).number();
         return new Section(
                 "payments",
                 "Payments",

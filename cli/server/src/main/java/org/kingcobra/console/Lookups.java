@@ -1,14 +1,14 @@
 package org.kingcobra.console;
 
-import org.kingcobra.bft.Query;
-import org.kingcobra.bft.Client;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.mac.LedgerStatus;
-import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.court.CourtStatus;
+import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.mac.LedgerStatus;
 
 /** Queries for something that may not exist. */
 final class Lookups {

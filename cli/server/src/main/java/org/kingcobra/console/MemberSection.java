@@ -1,10 +1,9 @@
 package org.kingcobra.console;
 
-import java.util.ArrayList;
-
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +49,10 @@ final class MemberSection {
         boolean isArbiter = member.availability().attendance().isPresent();
         boolean isMember = isArbiter || !member.name().isEmpty();
         List<Html> facts = new ArrayList<>(List.of(
-                Html.fact("Standing", (isArbiter ? "arbiter, " : isMember ? "member, " : "not a member, ") + Html.words(member.standing())),
+                Html.fact(
+                        "Standing",
+                        (isArbiter ? "arbiter, " : isMember ? "member, " : "not a member, ")
+                                + Html.words(member.standing())),
                 Html.fact("Integrity", integrity(member))));
         if (isMember) {
             facts.add(Html.fact("Availability", availability(member)));
@@ -136,8 +138,11 @@ final class MemberSection {
             return Html.of("<span class='dim'>nothing on record</span>");
         }
         return Html.of(
-                "{}{}{}", sentence,
- member.track().namedFor().stream().map(offence -> Html.of("<div>{} named for {}</div>", EvidenceStyle.STATISTICS.badge(), offence)),
+                "{}{}{}",
+                sentence,
+                member.track().namedFor().stream()
+                        .map(offence ->
+                                Html.of("<div>{} named for {}</div>", EvidenceStyle.STATISTICS.badge(), offence)),
                 scores.stream()
                         .map(score -> Html.of(
                                 "<div class='score'>{} <span><bdi>{}</bdi>{}{}: {}\u00a0% of an alarm</span></div>",
@@ -147,7 +152,8 @@ final class MemberSection {
                                         score.test().alarmScore()),
                                 score.offence(),
                                 score.victim().map(victim -> Html.of(" of {}", names.of(victim))),
-                                score.type().map(type -> " in " + type), percent(score))));
+                                score.type().map(type -> " in " + type),
+                                percent(score))));
     }
 
     private static int percent(MemberRecord.Score score) {

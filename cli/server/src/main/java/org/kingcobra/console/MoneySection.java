@@ -2,12 +2,12 @@ package org.kingcobra.console;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.Supply;
 import java.util.stream.Stream;
-import org.kingcobra.mac.Payment;
-import org.kingcobra.console.ConsoleSnapshot.MoneyState;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.ConsoleSnapshot.MoneyState;
+import org.kingcobra.mac.Payment;
+import org.kingcobra.mac.Supply;
 
 /** The supply of money, and the newest payments. */
 final class MoneySection {

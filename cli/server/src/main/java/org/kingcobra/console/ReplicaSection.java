@@ -39,7 +39,7 @@ final class ReplicaSection {
                         "{}<div class='replicas' id='replica-list'>{}</div>{}",
                         record.flatMap(FaultRecord::advice).map(text -> Html.of("<p class='todo'>{}</p>", text)),
                         keys.entrySet().stream().map(each -> card(each.getKey(), each.getValue())),
- activity));
+                        activity));
     }
 
     private Optional<GroupSize> size() {
@@ -129,9 +129,14 @@ final class ReplicaSection {
                 Html.when(
                         entry.filter(FaultRecord.Entry::isSkipped).isPresent(),
                         "<span class='badge'>never leads</span>"),
-                entry.map(FaultRecord.Entry::availability).filter(heard -> heard.intervals() > 0)
- .map(heard -> Html.of("<small>heard in {} of {} of {} min</small>", heard.present(), Html.count(heard.intervals(), "interval"), FaultRecord.Availability.INTERVAL_MINUTES)),
- replicaId.map(this::report));
+                entry.map(FaultRecord.Entry::availability)
+                        .filter(heard -> heard.intervals() > 0)
+                        .map(heard -> Html.of(
+                                "<small>heard in {} of {} of {} min</small>",
+                                heard.present(),
+                                Html.count(heard.intervals(), "interval"),
+                                FaultRecord.Availability.INTERVAL_MINUTES)),
+                replicaId.map(this::report));
     }
 
     private Html report(MemberStatus replicaId) {

@@ -1,20 +1,20 @@
 package org.kingcobra.console;
 
-import org.kingcobra.mac.CoinId;
-import org.kingcobra.bft.Client;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.List;
 import com.google.common.collect.Streams;
-import org.kingcobra.bft.model.ClientId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.Locale;
-import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
-import org.kingcobra.console.ConsolePage.Detail;
 
 /** Finds names in the snapshot, and numbers in the group. It scans no record of the group. */
 final class SearchPage {
@@ -49,7 +49,9 @@ final class SearchPage {
                                         : Html.count(hits.size(), "result")),
                         hits.isEmpty()
                                 ? Html.none("Nothing matches.")
-                                : Html.of("<div class='list' id='hits'>{}</div>", hits.stream().limit(HITS_MAX))),
+                                : Html.of(
+                                        "<div class='list' id='hits'>{}</div>",
+                                        hits.stream().limit(HITS_MAX))),
                 List.of());
     }
 
@@ -72,14 +74,18 @@ final class SearchPage {
                 Lookups.find(client, new PaymentOf(number))
                         .map(paid -> Html.of(
                                 "{} from {} to {}",
-                                Html.number(paid.amount()), names.unlinked(paid.from()), names.unlinked(paid.to())));
+                                Html.number(paid.amount()),
+                                names.unlinked(paid.from()),
+                                names.unlinked(paid.to())));
             case "coin" ->
                 Lookups.find(client, new HoldersOf(List.of(new CoinId(number))))
                         .map(states -> states.get(0))
-                        .map(coin -> Html.of("worth {}, {}", Html.number(coin.denomination()), Html.words(coin.condition())));
+                        .map(coin -> Html.of(
+                                "worth {}, {}", Html.number(coin.denomination()), Html.words(coin.condition())));
             default ->
                 Lookups.find(client, new LookUpCase(number))
-                        .map(open -> charge("open", open.matter().offence(), open.matter().accused()))
+                        .map(open -> charge(
+                                "open", open.matter().offence(), open.matter().accused()))
                         .or(() -> Lookups.find(client, new LookUpVerdict(number))
                                 .map(verdict -> charge("closed", verdict.offence(), verdict.accused())));
         };

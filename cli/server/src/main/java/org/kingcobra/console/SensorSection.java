@@ -1,20 +1,19 @@
 package org.kingcobra.console;
 
-import org.kingcobra.fusion.service.ChannelSummary;
-import java.time.temporal.ChronoUnit;
-import org.kingcobra.bft.model.ClientId;
-import java.util.ArrayList;
 import com.google.common.collect.Lists;
-
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.ContractScore;
 import org.kingcobra.fusion.service.FusionConfig;
@@ -47,7 +46,11 @@ final class SensorSection {
                         : Html.of(
                                 "<div class='channels'>{}</div>{}",
                                 charted.stream().map(this::card),
-                                Html.when(all.size() > charted.size(), "<h3>All channels <span>{}</span></h3>{}", all.size(), table(all))));
+                                Html.when(
+                                        all.size() > charted.size(),
+                                        "<h3>All channels <span>{}</span></h3>{}",
+                                        all.size(),
+                                        table(all))));
     }
 
     /** The channels that a key owns, and the charted ones in which it is a sensor or a bridge. */
@@ -55,7 +58,8 @@ final class SensorSection {
         List<String> fed = charted.stream()
                 .map(channel -> channel.sensors().config())
                 .filter(config -> config.rules().sensors().stream()
-                        .anyMatch(sensor -> sensor.key().equals(key) || sensor.id().equals(key)))
+                        .anyMatch(sensor ->
+                                sensor.key().equals(key) || sensor.id().equals(key)))
                 .map(FusionConfig::channel)
                 .toList();
         return health.channels()
@@ -64,7 +68,10 @@ final class SensorSection {
                         .toList())
                 .filter(own -> !own.isEmpty())
                 .map(own -> new Section(
-                        "channels", "Channels", "Those that it owns, and those in the overview's charts that it feeds.", table(own)));
+                        "channels",
+                        "Channels",
+                        "Those that it owns, and those in the overview's charts that it feeds.",
+                        table(own)));
     }
 
     private Html table(List<ChannelSummary> channels) {
@@ -72,7 +79,9 @@ final class SensorSection {
                 .map(channel -> List.<Object>of(
                         title(channel.channel()),
                         names.of(channel.owner()),
-                        channel.lastFused().map(at -> Html.age(at, health.now())).orElse("none"),
+                        channel.lastFused()
+                                .map(at -> Html.age(at, health.now()))
+                                .orElse("none"),
                         channel.sensors() + (channel.alarmed() > 0 ? ", " + channel.alarmed() + " alarmed" : "")))
                 .toList();
         return Html.folded("channels-more", rows, SHOWN, some -> Html.table(COLUMNS, some));
@@ -82,7 +91,9 @@ final class SensorSection {
         boolean isStale = health.channels().orElse(List.of()).stream()
                 .anyMatch(channel -> channel.channel().equals(name) && health.isStale(channel));
         return Html.of(
-                "{}{}", names.link(ChannelPage.path(name), name), Html.when(isStale, " <b class='badge attention'>stale</b>"));
+                "{}{}",
+                names.link(ChannelPage.path(name), name),
+                Html.when(isStale, " <b class='badge attention'>stale</b>"));
     }
 
     private Html card(ChannelState channel) {
@@ -99,7 +110,9 @@ final class SensorSection {
     Html setting(FusionConfig config) {
         return Html.of(
                 "{}, of which {} may be faulty; owner {}",
-                Html.count(config.rules().sensors().size(), "sensor"), config.rules().tau(), names.of(config.owner()));
+                Html.count(config.rules().sensors().size(), "sensor"),
+                config.rules().tau(),
+                names.of(config.owner()));
     }
 
     Html sensors(ChannelState channel, int shown, int most) {
@@ -119,7 +132,10 @@ final class SensorSection {
                         channel.sensors().isTauExceeded(),
                         "<p class='todo'>More sensors are alarmed than may be faulty. The owner should raise tau or widen the intervals.</p>"),
                 Html.folded(
-                        "sensors-of-" + config.channel(), worstFirst, shown, some -> Html.of("<ul class='sensors'>{}</ul>", some.stream())),
+                        "sensors-of-" + config.channel(),
+                        worstFirst,
+                        shown,
+                        some -> Html.of("<ul class='sensors'>{}</ul>", some.stream())),
                 Html.when(records.size() > most, "<small>These are the {} highest scores.</small>", most));
     }
 
@@ -139,7 +155,8 @@ final class SensorSection {
     /** The newest result with its age, and the chart. */
     Html values(ChannelState channel) {
         if (channel.rounds().isEmpty()) {
-            return Html.of("<p class='value'><b>no value</b><small>There is no result under the present rules.</small></p>");
+            return Html.of(
+                    "<p class='value'><b>no value</b><small>There is no result under the present rules.</small></p>");
         }
         ChannelRules rules = channel.sensors().config().rules();
         ChannelRules.Unit unit = rules.unit();
@@ -148,13 +165,20 @@ final class SensorSection {
         Html value = last.result() instanceof FusionResult.Fused fused
                 ? Html.of(
                         "<b>{}</b> <bdi>{}</bdi><small>{}; bounds {}</small>",
-                        Html.number(unit.decimal(fused.estimate().value())), unit.name(), age, bounds(fused, unit))
-                : Html.of("<b>no value</b><small>{}: {}</small>", age, Html.words(last.result().outcome()));
+                        Html.number(unit.decimal(fused.estimate().value())),
+                        unit.name(),
+                        age,
+                        bounds(fused, unit))
+                : Html.of(
+                        "<b>no value</b><small>{}: {}</small>",
+                        age,
+                        Html.words(last.result().outcome()));
         return Html.of("<p class='value'>{}</p>{}", value, chart(channel.rounds(), rules));
     }
 
     static String bounds(FusionResult.Fused fused, ChannelRules.Unit unit) {
-        return Html.number(unit.decimal(fused.bounds().lo())) + " to " + Html.number(unit.decimal(fused.bounds().hi()));
+        return Html.number(unit.decimal(fused.bounds().lo())) + " to "
+                + Html.number(unit.decimal(fused.bounds().hi()));
     }
 
     /** The line breaks where the channel has missed three rounds. An owner may close rounds in any order. */
@@ -174,6 +198,8 @@ final class SensorSection {
         return TimeChart.of(
                 "Value and bounds" + (unit.name().isEmpty() ? "" : " in " + unit.name()),
                 points,
-                rules.closeRule().hasPeriod() ? rules.closeRule().period().multipliedBy(ServiceHealth.MISSED_ROUNDS) : ChronoUnit.YEARS.getDuration());
+                rules.closeRule().hasPeriod()
+                        ? rules.closeRule().period().multipliedBy(ServiceHealth.MISSED_ROUNDS)
+                        : ChronoUnit.YEARS.getDuration());
     }
 }

@@ -1,31 +1,30 @@
 package org.kingcobra.console;
 
-import org.kingcobra.bft.Client;
+import com.google.common.collect.Streams;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.time.Instant;
-import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ServiceWarning.Kind;
+import org.kingcobra.court.CourtCommands.LookUpRules;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.client.CourtReader;
-import org.kingcobra.bft.Standing;
-import java.util.Optional;
+import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelSummary;
-import com.google.common.collect.Streams;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.MarketLimits;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.Set;
 import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
-import org.kingcobra.request.MarketCommands.TypeSupply;
 import org.kingcobra.request.MarketCommands.ListTypes;
-import org.kingcobra.court.CourtCommands.LookUpRules;
-
-import org.kingcobra.console.ServiceWarning.Kind;
+import org.kingcobra.request.MarketCommands.TypeSupply;
+import org.kingcobra.request.MarketLimits;
 
 /**
  * The one rule for the warnings of the console, its metrics and {@code kingcobra status}, with the facts that it needs.
@@ -54,7 +53,9 @@ public record ServiceHealth(
         List<TypeSupply> types = new ArrayList<>();
         List<TypeSupply> page;
         do {
-            page = Lookups.find(client, new ListTypes(Streams.findLast(types.stream()).map(TypeSupply::type)))
+            page = Lookups.find(
+                            client,
+                            new ListTypes(Streams.findLast(types.stream()).map(TypeSupply::type)))
                     .orElse(List.of());
             types.addAll(page);
         } while (page.size() == MarketLimits.LISTED_TYPES);
@@ -74,9 +75,16 @@ public record ServiceHealth(
                 .collect(Collectors.toSet());
         Predicate<ClientId> maySell = key -> members.isEmpty() || good.contains(key);
         return Streams.concat(
-                        channels.orElse(List.of()).stream().filter(this::isStale).map(this::stale),
-                        types.stream().filter(type -> type.providers().stream().noneMatch(maySell)).map(this::unsold),
-                        members.orElse(List.of()).stream().flatMap(member -> member.availability().attendance().stream().filter(attendance -> attendance.isSilent(now)).map(attendance -> silent(member.key(), attendance))))
+                        channels.orElse(List.of()).stream()
+                                .filter(this::isStale)
+                                .map(this::stale),
+                        types.stream()
+                                .filter(type -> type.providers().stream().noneMatch(maySell))
+                                .map(this::unsold),
+                        members.orElse(List.of()).stream()
+                                .flatMap(member -> member.availability().attendance().stream()
+                                        .filter(attendance -> attendance.isSilent(now))
+                                        .map(attendance -> silent(member.key(), attendance))))
                 .sorted(Comparator.comparing((ServiceWarning warning) -> !warning.isOwnerNamed())
                         .thenComparing(ServiceWarning::name))
                 .toList();
@@ -85,13 +93,16 @@ public record ServiceHealth(
     /** The warnings of each kind that has some. */
     public Map<Kind, List<ServiceWarning>> warningsByKind() {
         return warnings().stream()
-                .collect(Collectors.groupingBy(ServiceWarning::kind, () -> new EnumMap<>(Kind.class), Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        ServiceWarning::kind, () -> new EnumMap<>(Kind.class), Collectors.toList()));
     }
 
     /** Says how many subjects of a kind have a warning, and how many there are. */
     public String headline(Kind kind, int count) {
-        long arbiters = members.orElse(List.of()).stream().filter(member -> member.availability().attendance().isPresent()).count();
- String are = count == 1 ? " is" : " are";
+        long arbiters = members.orElse(List.of()).stream()
+                .filter(member -> member.availability().attendance().isPresent())
+                .count();
+        String are = count == 1 ? " is" : " are";
         return Html.number(count) + " of "
                 + switch (kind) {
                     case STALE_CHANNEL -> Html.count(channels.orElse(List.of()).size(), "channel") + are + " stale";
@@ -103,8 +114,10 @@ public record ServiceHealth(
     /** Whether three rounds in a row were due, and none has a value. A channel without a period is never stale. */
     boolean isStale(ChannelSummary channel) {
         ChannelRules.CloseRule rule = channel.closeRule();
-        Instant last = channel.lastFused().filter(channel.configured()::isBefore).orElse(channel.configured());
-        return rule.hasPeriod() && now.isAfter(rule.dueAt(rule.roundAt(last) + MISSED_ROUNDS).plus(CLOCK_SLACK));
+        Instant last =
+                channel.lastFused().filter(channel.configured()::isBefore).orElse(channel.configured());
+        return rule.hasPeriod()
+                && now.isAfter(rule.dueAt(rule.roundAt(last) + MISSED_ROUNDS).plus(CLOCK_SLACK));
     }
 
     private ServiceWarning stale(ChannelSummary channel) {
@@ -123,7 +136,9 @@ public record ServiceHealth(
                 Integer.toString(type.type().number()),
                 type.name(),
                 names.containsKey(type.definer()),
-                type.providers().isEmpty() ? "no offer" : Html.count(type.providers().size(), "offer") + ", but no seller in good standing");
+                type.providers().isEmpty()
+                        ? "no offer"
+                        : Html.count(type.providers().size(), "offer") + ", but no seller in good standing");
     }
 
     /** Only the authority enrols arbiters. */
@@ -134,7 +149,10 @@ public record ServiceHealth(
                 KeyNames.hex(arbiter),
                 names.getOrDefault(arbiter, arbiter.abbreviated()),
                 /* isOwnerNamed= */ true,
-                attendance.lastSeen().map(at -> "last seen " + Html.age(at, now)).orElse("never seen")
+                attendance
+                                .lastSeen()
+                                .map(at -> "last seen " + Html.age(at, now))
+                                .orElse("never seen")
                         + (missed > 0 ? "; missed " + Html.count(missed, "panel") : ""));
     }
 }

@@ -1,9 +1,8 @@
 package org.kingcobra.console;
 
-import java.util.ArrayList;
-
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,7 +40,7 @@ final class SummarySection {
         replicas = snapshot.replicas().map(SummarySection::convicted).orElse(List.of());
         proven = sentenced(EvidenceClass.PROOF);
         alarmed = sentenced(EvidenceClass.STATISTICAL);
- named = snapshot.court().map(this::named).orElse(List.of());
+        named = snapshot.court().map(this::named).orElse(List.of());
     }
 
     /** One sentence each for proofs, suspensions and mere namings, if there are any. */
@@ -89,7 +88,9 @@ final class SummarySection {
                 "<section id='summary'><h1 class='{}'>{}</h1><p class='facts'>{}</p>{}{}</section>\n",
                 isCalm && snapshot.readAt().isPresent() ? "calm" : "",
                 Html.joined(" ", headline().stream().map(sentence -> Html.of("<span>{}</span>", sentence))),
-                facts, new WarningList(snapshot.health(), names).html(), Html.when(snapshot.court().isPresent() || !isCalm, "<div class='kinds'>{}</div>", cards()));
+                facts,
+                new WarningList(snapshot.health(), names).html(),
+                Html.when(snapshot.court().isPresent() || !isCalm, "<div class='kinds'>{}</div>", cards()));
     }
 
     private Stream<Html> cards() {
@@ -101,7 +102,11 @@ final class SummarySection {
                 Stream.of(proof),
                 snapshot.court().stream()
                         .flatMap(court -> Stream.of(
-                                card(EvidenceStyle.STATISTICS, named.isEmpty() ? "suspended" : "suspended or named", Stream.concat(alarmed.stream(), named.stream()).toList()),
+                                card(
+                                        EvidenceStyle.STATISTICS,
+                                        named.isEmpty() ? "suspended" : "suspended or named",
+                                        Stream.concat(alarmed.stream(), named.stream())
+                                                .toList()),
                                 card(EvidenceStyle.TESTIMONY, "lost a recent case", losers(court)))));
     }
 
@@ -184,11 +189,13 @@ final class SummarySection {
         return court.members().stream()
                 .flatMap(member -> member.track().namedFor().stream()
                         .map(offence -> court.convictions().stream()
-                                .filter(verdict -> verdict.accused().equals(member.key()) && verdict.offence().equals(offence))
+                                .filter(verdict -> verdict.accused().equals(member.key())
+                                        && verdict.offence().equals(offence))
                                 .findFirst()
-                                .map(verdict -> new Charged(member.key(), offence, reason(verdict), "verdict-" + verdict.number()))
+                                .map(verdict -> new Charged(
+                                        member.key(), offence, reason(verdict), "verdict-" + verdict.number()))
                                 .orElseGet(() -> new Charged(
-                                        member.key(), offence, Html.of("its verdict is too old for this page"), "members"))))
+                                        member.key(), offence, Html.of("its verdict is not on this page"), "members"))))
                 .toList();
     }
 

@@ -1,22 +1,22 @@
 package org.kingcobra.console;
 
-import java.util.Collections;
 import com.google.common.collect.Iterables;
-import java.time.Duration;
-import java.util.List;
-import java.time.Instant;
-import java.util.stream.LongStream;
-import java.time.format.DateTimeFormatter;
-import java.util.stream.Stream;
-import java.util.Locale;
-import java.util.stream.Collectors;
-import java.util.function.Function;
+import com.google.common.collect.Lists;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.ArrayList;
-import com.google.common.collect.Lists;
-import java.util.stream.IntStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A line with a band over time, with both axes. The plot stretches to its box and the labels do not, so one markup is
@@ -47,7 +47,8 @@ final class TimeChart {
         BigDecimal high = Collections.max(Lists.transform(points, Point::high));
         step = roundStep(high.subtract(low));
         bottom = low.divide(step, 0, RoundingMode.FLOOR).multiply(step);
-        steps = Math.max(1, high.subtract(bottom).divide(step, 0, RoundingMode.CEILING).intValueExact());
+        steps = Math.max(
+                1, high.subtract(bottom).divide(step, 0, RoundingMode.CEILING).intValueExact());
     }
 
     /**
@@ -90,7 +91,9 @@ final class TimeChart {
                 IntStream.rangeClosed(0, steps)
                         .mapToObj(i -> Html.of(
                                 "<span>{}</span>", Html.number(bottom.add(step.multiply(BigDecimal.valueOf(i)))))),
-                label, times(), SIZE,
+                label,
+                times(),
+                SIZE,
                 SIZE,
                 IntStream.rangeClosed(0, steps).mapToObj(i -> "M0," + (i * SIZE / steps) + "h" + SIZE),
                 runs(gap).stream().map(this::run),
@@ -103,7 +106,8 @@ final class TimeChart {
         List<List<Point>> runs = new ArrayList<>();
         int first = 0;
         for (int i = 1; i <= points.size(); i++) {
-            if (i == points.size() || points.get(i).at.isAfter(points.get(i - 1).at.plus(gap))) {
+            if (i == points.size()
+                    || points.get(i).at.isAfter(points.get(i - 1).at.plus(gap))) {
                 runs.add(points.subList(first, i));
                 first = i;
             }

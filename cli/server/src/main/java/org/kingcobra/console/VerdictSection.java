@@ -1,8 +1,7 @@
 package org.kingcobra.console;
 
-import java.util.function.Predicate;
-
 import static org.kingcobra.console.Html.fact;
+
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Lists;
@@ -23,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Conviction;
@@ -69,7 +69,8 @@ final class VerdictSection {
         }
         Html body = verdicts.isEmpty() && convictions().isEmpty()
                 ? Html.of("<p class='none'>The group has passed no verdict.</p>")
-                : Html.of("{}{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key -> true)), lifts());
+                : Html.of(
+                        "{}{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key -> true)), lifts());
         boolean isCut = snapshot.court()
                 .filter(court -> court.convictions().size() >= ConsoleReader.CONVICTIONS_MAX
                         || court.decisions().size() >= ConsoleReader.DECISIONS_MAX)
@@ -89,7 +90,8 @@ final class VerdictSection {
     Optional<Section> sectionOf(ClientId key) {
         return Optional.of(Html.of("{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key::equals))))
                 .filter(body -> !body.toString().isEmpty())
-                .map(body -> new Section("verdicts", "Verdicts", "The recent verdicts in which it was the accused.", body));
+                .map(body ->
+                        new Section("verdicts", "Verdicts", "The recent verdicts in which it was the accused.", body));
     }
 
     private List<Conviction> convictions() {
@@ -102,7 +104,8 @@ final class VerdictSection {
                                 .filter(conviction -> style == EvidenceStyle.PROOF && isShown.test(conviction.key()))
                                 .map(this::conviction),
                         verdicts.stream()
-                                .filter(verdict -> EvidenceStyle.of(verdict.evidenceClass()) == style && isShown.test(verdict.accused()))
+                                .filter(verdict -> EvidenceStyle.of(verdict.evidenceClass()) == style
+                                        && isShown.test(verdict.accused()))
                                 .map(this::verdict))
                 .toList();
         String id = "verdicts-" + style.cssClass();
@@ -157,8 +160,14 @@ final class VerdictSection {
     }
 
     Html facts(Verdict verdict) {
-        return Html.of("{}{}{}{}{}",
-                fact("Verdict", Html.of("{} on {}", names.link(CasePage.path(verdict.number()), "#" + verdict.number()), key(verdict.accused()))),
+        return Html.of(
+                "{}{}{}{}{}",
+                fact(
+                        "Verdict",
+                        Html.of(
+                                "{} on {}",
+                                names.link(CasePage.path(verdict.number()), "#" + verdict.number()),
+                                key(verdict.accused()))),
                 verdict.victim()
                         .map(victim -> fact(verdict.outcome().isPresent() ? "Claimant" : "Victim", names.of(victim))),
                 ground(verdict),
@@ -212,7 +221,7 @@ final class VerdictSection {
                                     "An honest key raises this alarm at most once in {} observations, on average.",
                                     String.format(
                                             Locale.ROOT, "%,d", BigInteger.ONE.shiftLeft(alarm.thresholdBits())))),
- fact("Premise", Html.of("That bound holds only if <bdi>{}</bdi>.", alarm.premise())));
+                    fact("Premise", Html.of("That bound holds only if <bdi>{}</bdi>.", alarm.premise())));
         }
         Verdict.Decision decision = (Verdict.Decision) verdict.ground();
         return Stream.concat(hearing(decision.matter(), decision.panels()), Stream.of(fact("Error", error(decision))));
@@ -226,9 +235,7 @@ final class VerdictSection {
                         fact(matter.type().isPresent() ? "Request" : "Evidence", bytes(matter.request()))),
                 matter.reply().stream().map(reply -> fact("Reply", bytes(reply))),
                 IntStream.range(0, panels.size())
-                        .mapToObj(round -> fact(
-                                round == 0 ? "Panel" : "Appeal",
-                                votes(panels.get(round)))));
+                        .mapToObj(round -> fact(round == 0 ? "Panel" : "Appeal", votes(panels.get(round)))));
     }
 
     private static String error(Verdict.Decision decision) {
@@ -290,7 +297,11 @@ final class VerdictSection {
 
     private Html lift(ClientId key, String anchor, String reason, Instant at) {
         return Html.of(
-                "<a class='lift' href='#{}'>{}<span>{}</span>{}</a>", anchor, names.unlinked(key), Html.quoted(reason), at);
+                "<a class='lift' href='#{}'>{}<span>{}</span>{}</a>",
+                anchor,
+                names.unlinked(key),
+                Html.quoted(reason),
+                at);
     }
 
     private Html receipt(String path, String name) {
@@ -299,11 +310,13 @@ final class VerdictSection {
 
     static Html download(String path, String name) {
         String file = name + ProofFile.EXTENSION;
-        return fact("Receipt",
-                        Html.of(
-                                "<a class='button' href='{}' download='{}'>Download the receipt</a><small>Anybody can check it offline: <code>kingcobra verify {} --config group.yaml</code></small>",
-                                path,
-                                file, file));
+        return fact(
+                "Receipt",
+                Html.of(
+                        "<a class='button' href='{}' download='{}'>Download the receipt</a><small>Anybody can check it offline: <code>kingcobra verify {} --config group.yaml</code></small>",
+                        path,
+                        file,
+                        file));
     }
 
     /** The start of the bytes, as text if they are text. */

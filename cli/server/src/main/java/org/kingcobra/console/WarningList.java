@@ -26,19 +26,24 @@ final class WarningList {
                 "<div class='warning' id='{}'><div><h3>{}</h3><div>{}</div><small>{}</small></div></div>",
                 id,
                 health.headline(kind, warnings.size()),
-                Html.capped(id + "-more", warnings, SHOWN, some -> Html.of("<ul>{}</ul>", some.stream().map(this::line))),
+                Html.capped(
+                        id + "-more",
+                        warnings,
+                        SHOWN,
+                        some -> Html.of("<ul>{}</ul>", some.stream().map(this::line))),
                 kind.advice());
     }
 
     private Html line(ServiceWarning warning) {
-        Html subject =
-                switch (warning.kind()) {
-                    case STALE_CHANNEL -> names.link(ChannelPage.path(warning.subject()), warning.name());
-                    case TYPE_WITHOUT_SELLERS -> Html.of("type {} {}", warning.subject(), Html.quoted(warning.name()));
-                    case SILENT_ARBITER -> names.of(KeyNames.parse(warning.subject()));
-                };
+        Html subject = switch (warning.kind()) {
+            case STALE_CHANNEL -> names.link(ChannelPage.path(warning.subject()), warning.name());
+            case TYPE_WITHOUT_SELLERS -> Html.of("type {} {}", warning.subject(), Html.quoted(warning.name()));
+            case SILENT_ARBITER -> names.of(KeyNames.parse(warning.subject()));
+        };
         return Html.of(
                 "<li>{}: {}{}</li>",
-                subject, warning.reason(), Html.when(!warning.isOwnerNamed(), " <span class='badge'>unnamed owner</span>"));
+                subject,
+                warning.reason(),
+                Html.when(!warning.isOwnerNamed(), " <span class='badge'>unnamed owner</span>"));
     }
 }

@@ -1,7 +1,5 @@
 package org.kingcobra.server;
 
-import org.kingcobra.cli.console.ConsoleCommand;
-
 import java.util.List;
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;
@@ -10,6 +8,7 @@ import org.kingcobra.cli.client.ArbiterCommand;
 import org.kingcobra.cli.client.ClientCommand;
 import org.kingcobra.cli.client.GatewayCommand;
 import org.kingcobra.cli.client.VerifyCommand;
+import org.kingcobra.cli.console.ConsoleCommand;
 import org.kingcobra.cli.group.AuditCommand;
 import org.kingcobra.cli.group.BackupCommand;
 import org.kingcobra.cli.group.ConvictionsCommand;

@@ -80,7 +80,12 @@ class ConsolePageTest {
         assertHas(between(page, "statistics", "testimony"), "cheat", "6 of the last 6 observations were bad");
         assertLacks(between(page, "statistics", "testimony"), "forger", "sloppy");
         assertHas(between(page, "testimony", "replicas"), "sloppy", "lost 1 of 1 recent case");
-        assertHas(page, "That bound holds only if", "once in 1,048,576 observations", "by 3 of 3 arbiters", "errs in at most 0.725 % of its cases");
+        assertHas(
+                page,
+                "That bound holds only if",
+                "once in 1,048,576 observations",
+                "by 3 of 3 arbiters",
+                "errs in at most 0.725 % of its cases");
         assertLacks(page, "<script", "/receipts/", "href='/", "<form");
     }
 
@@ -146,7 +151,7 @@ class ConsolePageTest {
         String page = page();
         assertEquals(ConsolePage.html(ConsoleSnapshot.read(harness.client("other"), NAMES, NOW), List.of()), page);
         assertHas(page, "26 participants are proven corrupt. 1 other is");
- assertHas(between(page, "money", "advice"), "<b>620</b><small>minted", "data-label='Amount'>10<");
+        assertHas(between(page, "money", "advice"), "<b>620</b><small>minted", "data-label='Amount'>10<");
         assertHas(between(page, "sensors", "tree"), "statistics'>alarm", "missed 4 of 8");
         assertEquals(sequence, harness.sequence());
     }
@@ -154,10 +159,10 @@ class ConsolePageTest {
     @Test
     void aQuietGroupCostsTwelveQueries() {
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
-        
+
         AtomicInteger queries = new AtomicInteger();
         Client counting = ConsoleTown.counting(harness.client("reader"), queries);
-ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
+        ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
         counted.read(NOW);
         queries.set(0);
         counted.read(NOW.plusSeconds(2));
@@ -177,16 +182,21 @@ ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
 
     @Test
     void aGroupThatHasNotAnsweredIsNotCalledClean() {
-        ConsoleSite site = new ConsoleSite(harness.client("reader"), ConsoleSnapshot.unread(Digest.ZERO, NAMES), GroupActivity.NONE, Optional.of("no quorum"));
-        assertEquals(ConsoleSite.Outcome.UNAVAILABLE, site.page("/coin/1", Map.of()).outcome());
+        ConsoleSite site = new ConsoleSite(
+                harness.client("reader"),
+                ConsoleSnapshot.unread(Digest.ZERO, NAMES),
+                GroupActivity.NONE,
+                Optional.of("no quorum"));
+        assertEquals(
+                ConsoleSite.Outcome.UNAVAILABLE, site.page("/coin/1", Map.of()).outcome());
         String page = site.page("/", Map.of()).html();
         assertHas(page, "class='stale'", "The group does not answer.", "no quorum");
         assertLacks(page, "Nobody is convicted", "no court");
     }
 
     /** Replica 0 makes up its batch and its leader. */
- private static GroupStatus status(long... envelopes) {
- return new GroupStatus(IntStream.range(0, 4)
+    private static GroupStatus status(long... envelopes) {
+        return new GroupStatus(IntStream.range(0, 4)
                 .mapToObj(id -> new MemberStatus(
                         id,
                         ConsoleTown.key("replica " + id),
@@ -204,8 +214,12 @@ ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
                                 NOW,
                                 Optional.empty(),
                                 List.of(),
-                                0, envelopes[id], List.of(), new TreeMap<>())),
-                        "")).toList());
+                                0,
+                                envelopes[id],
+                                List.of(),
+                                new TreeMap<>())),
+                        ""))
+                .toList());
     }
 
     @Test
@@ -213,17 +227,22 @@ ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
         GroupActivity first = GroupActivity.NONE.withStatus(NOW, status(100, 200, 300, 400));
         Instant later = NOW.plusSeconds(5);
         for (long claim : List.of(Long.MIN_VALUE, 0L, 100L, Long.MAX_VALUE)) {
-            assertHas(first.withStatus(later, status(claim, 250, 350, 450)).html().toString(), "<b>10.0</b>");
+            assertHas(
+                    first.withStatus(later, status(claim, 250, 350, 450)).html().toString(), "<b>10.0</b>");
         }
         // Two voters have restarted, or the console has not watched.
         assertLacks(first.withStatus(later, status(9_999, 250, 0, 0)).html().toString(), "<svg");
-        assertLacks(first.withStatus(NOW.plusSeconds(60), status(150, 250, 350, 450)).html().toString(), "<svg");
+        assertLacks(
+                first.withStatus(NOW.plusSeconds(60), status(150, 250, 350, 450))
+                        .html()
+                        .toString(),
+                "<svg");
     }
 
     @Test
     void oneReplicaCannotMakeUpTheHeadOrTheLeader() {
-        String page = ConsolePage.html(
-                ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0)), List.of());
+        String page =
+                ConsolePage.html(ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0)), List.of());
         String agreed = between(page, "replicas", "replica-0");
         assertHas(agreed, "follows replica 2", "at batch 7 is confirmed by 3 voters");
         assertLacks(agreed, "999");

@@ -1,33 +1,33 @@
 package org.kingcobra.console;
 
-import org.kingcobra.bft.Client;
-import java.time.Duration;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Map;
-import java.time.Instant;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import java.nio.charset.StandardCharsets;
-import com.google.common.collect.Maps;
-import org.kingcobra.bft.testing.ServiceHarness;
-import java.util.Optional;
-import java.util.TreeSet;
-import org.kingcobra.bft.model.ClientId;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import java.util.Set;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.kingcobra.court.CourtCommands.LookUpMember;
-
-import java.net.URLEncoder;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.console.ConsolePageTest.assertHas;
 import static org.kingcobra.console.ConsolePageTest.assertLacks;
 import static org.kingcobra.console.ConsolePageTest.between;
+
+import com.google.common.collect.Maps;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.CourtCommands.LookUpMember;
 
 /** The live pages and the warnings of a harness. The reader is alice. */
 class ConsoleSiteTest {
@@ -52,14 +52,16 @@ class ConsoleSiteTest {
     }
 
     private ConsoleSite site() {
-        return new ConsoleSite(reader, ConsoleSnapshot.read(reader, NAMES, now()), GroupActivity.NONE, Optional.empty());
+        return new ConsoleSite(
+                reader, ConsoleSnapshot.read(reader, NAMES, now()), GroupActivity.NONE, Optional.empty());
     }
 
     /** Each page keeps its bound, and makes no markup of a client's text. */
     private String open(ConsoleSite site, String address, ConsoleSite.Outcome expected) {
         QueryStringDecoder parts = new QueryStringDecoder(address);
         queries.set(0);
-        ConsoleSite.Page page = site.page(parts.rawPath(), Maps.transformValues(parts.parameters(), values -> values.get(0)));
+        ConsoleSite.Page page =
+                site.page(parts.rawPath(), Maps.transformValues(parts.parameters(), values -> values.get(0)));
         assertEquals(expected, page.outcome(), address);
         assertTrue(queries.get() <= 4, address);
         assertLacks(page.html(), "<img", "\u202e");
@@ -79,7 +81,9 @@ class ConsoleSiteTest {
     }
 
     private static List<String> links(String page, String before) {
-        return Pattern.compile(before + " href='(/(?!receipts)[^'#]*)").matcher(page).results()
+        return Pattern.compile(before + " href='(/(?!receipts)[^'#]*)")
+                .matcher(page)
+                .results()
                 .map(found -> found.group(1).replace("&amp;", "&"))
                 .toList();
     }
@@ -115,8 +119,19 @@ class ConsoleSiteTest {
     @Test
     void wrongAddressesAreNotFound() {
         ConsoleSite site = site();
-        Stream.of("/x", "/key/12", "/coin/0", "/coin/" + "9".repeat(18), "/coin/1?before=999999", "/coin/1?before=x", "/payment/999",
-                        "/payment/" + "9".repeat(19), "/case/1", "/channel", "/channel?name=<img>", "/channel?name=" + "x".repeat(4_000))
+        Stream.of(
+                        "/x",
+                        "/key/12",
+                        "/coin/0",
+                        "/coin/" + "9".repeat(18),
+                        "/coin/1?before=999999",
+                        "/coin/1?before=x",
+                        "/payment/999",
+                        "/payment/" + "9".repeat(19),
+                        "/case/1",
+                        "/channel",
+                        "/channel?name=<img>",
+                        "/channel?name=" + "x".repeat(4_000))
                 .forEach(address -> open(site, address, ConsoleSite.Outcome.NOT_FOUND));
     }
 
@@ -126,13 +141,20 @@ class ConsoleSiteTest {
         town.openChannel("mallory", "alice", "°C", MINUTE);
         town.prove("forger", "forgery", "deed");
         Map.of(
-                        " ALI ", List.of(path("alice"), "/channel?name=alice", path("impostor")),
-                        "#1", List.of("/payment/1", "/coin/1", "/case/1"),
-                        "coin 2", List.of("/coin/2"),
-                        "verdict 2", List.of(),
-                        ConsoleTown.HOSTILE, List.of(path("mallory")),
-                        ConsoleTown.key("impostor").abbreviated(), List.of(path("impostor")),
-                        KeyNames.hex(ConsoleTown.key("stranger")), List.of(path("stranger")))
+                        " ALI ",
+                        List.of(path("alice"), "/channel?name=alice", path("impostor")),
+                        "#1",
+                        List.of("/payment/1", "/coin/1", "/case/1"),
+                        "coin 2",
+                        List.of("/coin/2"),
+                        "verdict 2",
+                        List.of(),
+                        ConsoleTown.HOSTILE,
+                        List.of(path("mallory")),
+                        ConsoleTown.key("impostor").abbreviated(),
+                        List.of(path("impostor")),
+                        KeyNames.hex(ConsoleTown.key("stranger")),
+                        List.of(path("stranger")))
                 .forEach((text, hits) -> assertEquals(hits, links(search(text), "'hit'"), text));
     }
 
@@ -156,13 +178,20 @@ class ConsoleSiteTest {
         assertHas(open(address), "claim upheld by 2 of 3 arbiters", "/receipts/verdict/");
         assertHas(open(path("c")), "0 with the verdict, 1 against it");
         assertHas(open(path("alice")), "1 won, 0 lost");
-        for (int i = 0; i < 40 && reader.call(new LookUpMember(ConsoleTown.key("c"))).track().namedFor().isEmpty(); i++) {
+        for (int i = 0;
+                i < 40
+                        && reader.call(new LookUpMember(ConsoleTown.key("c")))
+                                .track()
+                                .namedFor()
+                                .isEmpty();
+                i++) {
             town.join("seller " + i, "seller");
             town.join("buyer " + i, "buyer");
             town.offer("seller " + i);
             town.cheat("seller " + i, "buyer " + i);
             town.contest("seller " + i);
         }
+        harness.advance(MINUTE); // A timer passes the verdict.
         assertHas(open("/"), "Nobody is convicted or suspended.", "1 member is named on statistics.");
         assertHas(open(path("c")), "named for wrong votes", "This alarm only names the key.");
     }
@@ -179,7 +208,11 @@ class ConsoleSiteTest {
         String newest = open(path("bob"));
         String older = open(links(newest, "'next'").get(0));
         assertEquals(List.of(), links(older, "'next'"));
-        assertEquals(60, links(newest + older, "").stream().filter(link -> link.startsWith("/payment/")).count());
+        assertEquals(
+                60,
+                links(newest + older, "").stream()
+                        .filter(link -> link.startsWith("/payment/"))
+                        .count());
     }
 
     @Test
@@ -192,7 +225,12 @@ class ConsoleSiteTest {
         harness.advance(Duration.ofSeconds(1));
         assertEquals(List.of("hall: last value 4 min ago", "other cellar: no value yet"), warnings());
         assertHas(open("/"), "2 of 2 channels are stale");
-        assertHas(open("/channel?name=hall"), "This channel is stale", "<b>21.5</b>", "4 min ago; bounds 21.1 to 21.9", "4 of 4");
+        assertHas(
+                open("/channel?name=hall"),
+                "This channel is stale",
+                "<b>21.5</b>",
+                "4 min ago; bounds 21.1 to 21.9",
+                "4 of 4");
         town.measure("hall", 2_150, 0);
         assertEquals(List.of("other cellar: no value yet"), warnings());
     }

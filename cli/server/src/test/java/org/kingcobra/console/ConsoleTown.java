@@ -1,25 +1,20 @@
 package org.kingcobra.console;
 
-import org.kingcobra.mac.Money;
-import java.math.BigDecimal;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.time.Instant;
-import org.kingcobra.fusion.service.SensorValue;
-import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
-import org.kingcobra.request.MarketCommands.Buy;
-
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -48,10 +43,14 @@ import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.SensorValue;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
@@ -67,7 +66,7 @@ public final class ConsoleTown {
 
     private static final TypeId GOODS = new TypeId(1);
     private static final List<String> SENSORS = List.of("door", "desk", "shelf", "window");
- private static final long PRICE = 10;
+    private static final long PRICE = 10;
     private static final ByteString GOOD = ByteString.copyFromUtf8("the forecast for Monday");
     private static final ByteString POOR = ByteString.copyFromUtf8("lorem ipsum");
     private static final Duration FRAME = Duration.ofMinutes(10);
@@ -119,7 +118,7 @@ public final class ConsoleTown {
 
     public void join(String name, String chosenName) {
         authority.call(new Mint(100, 6, key(name)));
- client(name).call(new Join(chosenName, Optional.of(300L)));
+        client(name).call(new Join(chosenName, Optional.of(300L)));
     }
 
     public void prove(String name, String offence, String subject) {
@@ -148,7 +147,9 @@ public final class ConsoleTown {
 
     public RequestId order(String buyer, String seller) {
         authority.call(new Mint(PRICE, 1, key(buyer)));
-        return client(buyer).call(new Buy(GOODS, PRICE, "Monday, station " + ++orders, Optional.of(key(seller)), Optional.empty())).request();
+        return client(buyer)
+                .call(new Buy(GOODS, PRICE, "Monday, station " + ++orders, Optional.of(key(seller)), Optional.empty()))
+                .request();
     }
 
     public void buy(String buyer, String seller) {
@@ -195,9 +196,13 @@ public final class ConsoleTown {
     }
 
     public void openChannel(String owner, String channel, String unit, Duration period) {
-        List<Sensor> sensors = SENSORS.stream().map(name -> new Sensor(key(name), name)).toList();
-        client(owner).call(new CreateChannel(
-                channel, ChannelRules.periodic(new ChannelRules.Unit(unit, 2), period, new BigDecimal("0.4"), 1, sensors)));
+        List<Sensor> sensors =
+                SENSORS.stream().map(name -> new Sensor(key(name), name)).toList();
+        client(owner)
+                .call(new CreateChannel(
+                        channel,
+                        ChannelRules.periodic(
+                                new ChannelRules.Unit(unit, 2), period, new BigDecimal("0.4"), 1, sensors)));
     }
 
     /** All sensors report a value now, in hundredths. The last one adds its error. */
@@ -205,7 +210,9 @@ public final class ConsoleTown {
         Instant now = Instant.ofEpochMilli(nowMillis.getAsLong());
         for (String sensor : SENSORS) {
             BigDecimal read = BigDecimal.valueOf(value + (sensor.equals("window") ? error : 0), 2);
-            client(sensor).call(new SubmitValues(channel, List.of(SensorValue.of(sensor, read).at(now))));
+            client(sensor)
+                    .call(new SubmitValues(
+                            channel, List.of(SensorValue.of(sensor, read).at(now))));
         }
     }
 

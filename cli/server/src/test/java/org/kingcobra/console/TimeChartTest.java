@@ -1,17 +1,17 @@
 package org.kingcobra.console;
 
-import java.time.Duration;
-import java.util.List;
-import java.math.BigDecimal;
-import java.time.Instant;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Collectors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static org.kingcobra.console.ConsolePageTest.assertHas;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TimeChartTest {
     private static final Instant START = Instant.parse("2027-01-15T08:00:00Z");
@@ -26,7 +26,11 @@ class TimeChartTest {
     }
 
     private static String labels(String chart, String element) {
-        return Pattern.compile(">([^<]+)</" + element).matcher(chart).results().map(found -> found.group(1)).collect(Collectors.joining(" "));
+        return Pattern.compile(">([^<]+)</" + element)
+                .matcher(chart)
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.joining(" "));
     }
 
     @ParameterizedTest
@@ -49,6 +53,9 @@ class TimeChartTest {
 
     @Test
     void anOutageBreaksTheLine() {
-        assertHas(chart(point(0, "0"), point(60, "1"), point(600, "4")), "'line' d='M0,1000 100,750h0'", "'line dot' d='M1000,0h0'");
+        assertHas(
+                chart(point(0, "0"), point(60, "1"), point(600, "4")),
+                "'line' d='M0,1000 100,750h0'",
+                "'line dot' d='M1000,0h0'");
     }
 }

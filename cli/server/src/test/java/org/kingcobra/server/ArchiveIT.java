@@ -1,8 +1,5 @@
 package org.kingcobra.server;
 
-import java.time.Duration;
-import org.awaitility.Awaitility;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,15 +9,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URI;
-
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -116,9 +114,13 @@ class ArchiveIT {
     }
 
     private void checkConsole() throws IOException, InterruptedException {
-        Process console = kingcobra("console --config group.yaml --port 0").redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Process console = kingcobra("console --config group.yaml --port 0")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         try {
-            String url = String.valueOf(console.inputReader(StandardCharsets.UTF_8).readLine()).replaceFirst(".*(http\\S+).*", "$1");
+            String url = String.valueOf(
+                            console.inputReader(StandardCharsets.UTF_8).readLine())
+                    .replaceFirst(".*(http\\S+).*", "$1");
             Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> get(url).contains("<b>3</b><small>minted"));
         } finally {
             console.destroy();
@@ -127,7 +129,8 @@ class ArchiveIT {
     }
 
     private static String get(String url) throws IOException {
-        try (InputStream body = URI.create(url).toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+        try (InputStream body =
+                URI.create(url).toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

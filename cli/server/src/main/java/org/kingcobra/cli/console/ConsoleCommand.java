@@ -1,11 +1,8 @@
 package org.kingcobra.cli.console;
 
-import org.kingcobra.bft.Address;
-import java.net.InetSocketAddress;
-import org.kingcobra.cli.monitor.MonitorServer;
-
 import com.google.protobuf.ByteString;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
@@ -25,6 +23,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
+import org.kingcobra.cli.monitor.MonitorServer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -91,8 +90,8 @@ public final class ConsoleCommand implements Callable<Integer> {
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
         Identity identity =
                 GroupFileOptions.checked(() -> reader.map(config::identity).orElseGet(Identities::generate));
-        Optional<InetSocketAddress> scraped = GroupFileOptions.checked(
-                () -> monitor.map(Address::parse).map(address -> new InetSocketAddress(address.host(), address.port())));
+        Optional<InetSocketAddress> scraped = GroupFileOptions.checked(() ->
+                monitor.map(Address::parse).map(address -> new InetSocketAddress(address.host(), address.port())));
         try (Client client = Clients.connect(config, identity, options);
                 ConsoleFeed feed = new ConsoleFeed(client, config, seedKeys, Duration.ofSeconds(timeoutSeconds));
                 ConsoleServer server = new ConsoleServer(port, feed);

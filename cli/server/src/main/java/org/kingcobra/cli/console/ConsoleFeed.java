@@ -1,17 +1,10 @@
 package org.kingcobra.cli.console;
 
-import org.kingcobra.console.ServiceHealth;
-import java.util.concurrent.atomic.AtomicReference;
-import org.kingcobra.bft.Query;
-import java.time.Instant;
-import org.kingcobra.bft.membership.AuthorityCommands;
-import org.kingcobra.console.GroupActivity;
-import org.kingcobra.console.ConsoleSite;
-
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -20,16 +13,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.console.ConsoleReader;
+import org.kingcobra.console.ConsoleSite;
 import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.GroupActivity;
+import org.kingcobra.console.ServiceHealth;
 
 /** Gives the server the pages, receipts and health of one group. It is safe to use from any thread. */
 final class ConsoleFeed implements AutoCloseable {
@@ -111,7 +110,9 @@ final class ConsoleFeed implements AutoCloseable {
     }
 
     private static void await(CompletableFuture<?> read, Duration most) {
-        read.copy().completeOnTimeout(null, most.toMillis(), TimeUnit.MILLISECONDS).join();
+        read.copy()
+                .completeOnTimeout(null, most.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** The receipt of a record that the group still keeps. A plain read comes first, because a receipt is ordered. */

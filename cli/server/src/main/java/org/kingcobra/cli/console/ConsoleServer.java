@@ -1,32 +1,31 @@
 package org.kingcobra.cli.console;
 
-import java.net.InetSocketAddress;
-import java.util.regex.Matcher;
-import java.util.List;
-import java.util.Map;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.regex.Pattern;
-import com.google.protobuf.ByteString;
-import java.util.concurrent.CompletionException;
-import org.kingcobra.cli.UsageException;
-import com.google.common.collect.Maps;
-import org.kingcobra.console.ConsolePage;
-import java.util.Optional;
-import org.kingcobra.bft.RefusedException;
-import io.netty.handler.codec.http.FullHttpResponse;
-import org.kingcobra.cli.monitor.HttpPort;
-import org.kingcobra.bft.ClientException;
-import org.kingcobra.console.ConsoleSite;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import org.kingcobra.mac.LedgerQueries.PaymentOf;
-
-import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
+import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.monitor.HttpPort;
+import org.kingcobra.console.ConsolePage;
+import org.kingcobra.console.ConsoleSite;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
 
 /**
  * Serves the pages and their receipts on loopback. Any web site can make a browser call this address. So the server
@@ -48,7 +47,8 @@ final class ConsoleServer implements AutoCloseable {
     /** The port 0 takes a free one. */
     ConsoleServer(int port, ConsoleFeed feed) throws UsageException {
         this.feed = feed;
-        this.port = new HttpPort(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port), WORKERS, this::handle);
+        this.port =
+                new HttpPort(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port), WORKERS, this::handle);
     }
 
     String url() {
@@ -100,22 +100,20 @@ final class ConsoleServer implements AutoCloseable {
             return text(HttpResponseStatus.BAD_REQUEST, "the address has a malformed % escape: open " + url());
         }
         ConsoleSite.Page page = feed.page(address.rawPath(), parameters);
-        HttpResponseStatus status =
-                switch (page.outcome()) {
-                    case FOUND -> HttpResponseStatus.OK;
-                    case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
-                    case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
-                };
+        HttpResponseStatus status = switch (page.outcome()) {
+            case FOUND -> HttpResponseStatus.OK;
+            case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+            case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+        };
         return HttpPort.response(status, "text/html; charset=utf-8", page.html().getBytes(UTF_8));
     }
 
     private FullHttpResponse receipt(String path, long number) {
-        Optional<ByteString> file =
-                switch (path) {
-                    case ConsolePage.VERDICT_PATH -> feed.receipt(new LookUpVerdict(number));
-                    case ConsolePage.PAYMENT_PATH -> feed.receipt(new PaymentOf(number));
-                    default -> feed.convictionProof(number);
-                };
+        Optional<ByteString> file = switch (path) {
+            case ConsolePage.VERDICT_PATH -> feed.receipt(new LookUpVerdict(number));
+            case ConsolePage.PAYMENT_PATH -> feed.receipt(new PaymentOf(number));
+            default -> feed.convictionProof(number);
+        };
         return file.map(bytes -> HttpPort.response(HttpResponseStatus.OK, "application/cbor", bytes.toByteArray()))
                 .orElseGet(() -> text(HttpResponseStatus.NOT_FOUND, "the group keeps no record of that number"));
     }

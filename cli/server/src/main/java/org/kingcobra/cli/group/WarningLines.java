@@ -1,20 +1,19 @@
 package org.kingcobra.cli.group;
 
-import org.kingcobra.console.ServiceHealth;
-import org.kingcobra.console.ConsoleSnapshot;
-import org.kingcobra.bft.GroupConfig;
-import com.google.common.collect.Lists;
-import org.kingcobra.console.ServiceWarning;
-
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.court.MemberRecord;
 
 /** The lines of {@code status} on the standard services. They are warnings, and do not change the exit status. */

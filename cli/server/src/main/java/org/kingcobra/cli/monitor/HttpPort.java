@@ -1,8 +1,5 @@
 package org.kingcobra.cli.monitor;
 
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletableFuture;
-
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -34,12 +31,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.cli.UsageException;
-
 
 /**
  * A port for an operator's read-only requests. A connection carries one request.

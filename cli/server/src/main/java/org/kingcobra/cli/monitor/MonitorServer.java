@@ -1,8 +1,5 @@
 package org.kingcobra.cli.monitor;
 
-import org.kingcobra.console.ServiceHealth;
-import java.util.Optional;
-
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
@@ -15,11 +12,13 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.console.ServiceHealth;
 
 /** Serves {@code /livez}, {@code /readyz} and {@code /metrics}. It changes nothing, and a probe never waits. */
 public final class MonitorServer implements AutoCloseable {

@@ -1,14 +1,13 @@
 package org.kingcobra.cli.monitor;
 
-import org.kingcobra.console.ServiceHealth;
-import java.util.Optional;
-import java.util.List;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import java.util.Locale;
-import org.kingcobra.console.ServiceWarning;
-
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ServiceWarning;
 
 /** The warnings of {@link ServiceHealth} as metrics. No label holds a client's text, so the number of series is fixed. */
 final class ServiceMeters {

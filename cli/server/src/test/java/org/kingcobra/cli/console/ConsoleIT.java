@@ -1,13 +1,5 @@
 package org.kingcobra.cli.console;
 
-import org.kingcobra.server.KingCobra;
-import org.kingcobra.cli.FreeHosts;
-import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
-import org.kingcobra.court.CourtCommands.Concede;
-import org.kingcobra.court.CourtCommands.Enrol;
-import org.kingcobra.mac.LedgerQueries.PaymentOf;
-
-import org.openqa.selenium.Keys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -64,10 +56,17 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.Verdict;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.server.KingCobra;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -90,7 +89,7 @@ class ConsoleIT {
     private ConsoleTown town;
     private Thread console;
     private URI url;
- private URI monitor;
+    private URI monitor;
     private ChromeDriver browser;
 
     @BeforeAll
@@ -121,11 +120,18 @@ class ConsoleIT {
         town.openChannel("alice", "hall", "°C", Duration.ofSeconds(1));
         await("a fused value", () -> {
             town.measure("hall", 2_150, 0);
-            return town.client("alice").call(new GetSummaries()).get(0).lastFused().isPresent();
+            return town.client("alice")
+                    .call(new GetSummaries())
+                    .get(0)
+                    .lastFused()
+                    .isPresent();
         });
 
         monitor = URI.create("http://" + FreeHosts.of(1));
- StringWriter out = new StringWriter(); PrintWriter writer = new PrintWriter(out); console = new Thread(() -> KingCobra.COMMANDS.run(writer, writer, "console", "--config=" + file, "--port=0", "--monitor=" + monitor.getAuthority()));
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out);
+        console = new Thread(() -> KingCobra.COMMANDS.run(
+                writer, writer, "console", "--config=" + file, "--port=0", "--monitor=" + monitor.getAuthority()));
         console.start();
         await("the console's first line", () -> out.toString().contains("\n"));
         Matcher address = Pattern.compile("http://\\S+").matcher(out.toString());
@@ -158,8 +164,8 @@ class ConsoleIT {
         assertEquals(403, status("GET /", "Host: localhost.example.org"));
         assertEquals(403, status("GET /"));
         assertEquals(400, status("GET /search?q=%zz", own));
- assertEquals(403, status("GET /coin/1", own, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: image"));
- assertEquals(405, status("POST /", own));
+        assertEquals(403, status("GET /coin/1", own, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: image"));
+        assertEquals(405, status("POST /", own));
         assertEquals(
                 403, status("GET /receipts/verdict/1", own, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: document"));
         assertEquals(403, status("GET /", own, "Sec-Fetch-Site: same-site", "Sec-Fetch-Dest: image"));
@@ -219,10 +225,10 @@ class ConsoleIT {
             resize(400);
             assertEquals(400L, script("return document.documentElement.scrollWidth"));
             checkIsolation();
- checkMoneyPages();
- checkWarningsAndCharts();
- checkCasePage();
- checkStaleness();
+            checkMoneyPages();
+            checkWarningsAndCharts();
+            checkCasePage();
+            checkStaleness();
         } finally {
             browser.quit();
         }
@@ -265,8 +271,10 @@ class ConsoleIT {
         awaitPage(".figures", "270balance");
         click("a[href='/payment/" + payment + "']");
         awaitPage("h1", "paid 30 to");
-        Reply reply = assertInstanceOf(Proven.Answered.class, download("#subject")).reply();
-        assertEquals(30, NamedRequest.answer(new PaymentOf(payment), reply).orThrow().amount());
+        Reply reply =
+                assertInstanceOf(Proven.Answered.class, download("#subject")).reply();
+        assertEquals(
+                30, NamedRequest.answer(new PaymentOf(payment), reply).orThrow().amount());
         click(".chips a");
         awaitPage("#trail", "<img src=");
     }
@@ -304,7 +312,9 @@ class ConsoleIT {
         awaitText(selector, text);
         for (int width : List.of(400, 1_280)) {
             resize(width);
-            assertEquals(List.of((long) width, 0L), script("return [document.documentElement.scrollWidth, document.images.length]"));
+            assertEquals(
+                    List.of((long) width, 0L),
+                    script("return [document.documentElement.scrollWidth, document.images.length]"));
         }
     }
 
@@ -346,7 +356,8 @@ class ConsoleIT {
 
     /** Both programs are named, so Selenium downloads nothing. */
     private ChromeDriver openBrowser() {
-        Optional<File> chromium = onPath("chromium-headless-shell").or(() -> onPath("chromium")).or(() -> onPath("chromium-browser"));
+        Optional<File> chromium =
+                onPath("chromium-headless-shell").or(() -> onPath("chromium")).or(() -> onPath("chromium-browser"));
         Optional<File> driver = onPath("chromedriver");
         assumeTrue(
                 chromium.isPresent() && driver.isPresent(),

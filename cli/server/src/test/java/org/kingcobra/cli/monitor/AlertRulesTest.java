@@ -1,13 +1,5 @@
 package org.kingcobra.cli.monitor;
 
-import org.kingcobra.console.ServiceHealth;
-import org.kingcobra.console.ConsoleTown;
-import java.time.Duration;
-import org.kingcobra.bft.testing.ServiceHarness;
-import java.util.Optional;
-import java.time.Instant;
-import java.util.regex.Pattern;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,10 +9,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.console.ServiceHealth;
 
 /** Runs {@code promtool test rules} on docs/deploy/alerts.yaml, with ten minutes of a group's metrics. */
 @Timeout(120)
@@ -182,7 +181,8 @@ class AlertRulesTest {
         "4, false, somebody else, warning|critical, SilentArbiters",
         "4, false, somebody else, info, StaleChannel TypeWithoutSellers"
     })
-    void theWarningsOfTheConsoleRaiseAlerts(int hours, boolean isOffered, String named, String severity, String alerts) throws Exception {
+    void theWarningsOfTheConsoleRaiseAlerts(int hours, boolean isOffered, String named, String severity, String alerts)
+            throws Exception {
         Instant start = Instant.parse("2027-01-15T08:00:00Z");
         ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
         harness.advanceTo(1_000 * start.toEpochMilli());

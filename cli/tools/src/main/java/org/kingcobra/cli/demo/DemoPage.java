@@ -1,24 +1,23 @@
 package org.kingcobra.cli.demo;
 
-import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
-import org.kingcobra.picture.FlowPicture;
-import org.kingcobra.mac.Money;
-import org.kingcobra.court.Court;
-import org.kingcobra.mac.ledger.HopKind;
-import java.util.Map;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.MacClient;
-import java.util.Set;
-
 import com.google.common.collect.Iterators;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.Html;
+import org.kingcobra.court.Court;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
+import org.kingcobra.mac.ledger.HopKind;
+import org.kingcobra.picture.FlowPicture;
 
 /** The console's page of a cloud, with the comparison with the true offenders, and the flow of all money. */
 final class DemoPage {
@@ -36,7 +35,10 @@ final class DemoPage {
                 Html.table(
                         COLUMNS,
                         report.score().offences().stream().map(DemoPage::cells).toList()));
-        return ConsolePage.html(ConsoleSnapshot.read(cloud.reader(), cloud.names(), cloud.end()), List.of(detection, flow(cloud)), FlowPicture.styleSheet());
+        return ConsolePage.html(
+                ConsoleSnapshot.read(cloud.reader(), cloud.names(), cloud.end()),
+                List.of(detection, flow(cloud)),
+                FlowPicture.styleSheet());
     }
 
     /** It reads all hops, which a live console cannot afford. Everybody pays the court a bond, which would hide the trade. */
