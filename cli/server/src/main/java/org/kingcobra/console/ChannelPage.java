@@ -1,6 +1,5 @@
 package org.kingcobra.console;
 
-import com.google.common.collect.Iterables;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +94,9 @@ final class ChannelPage {
                 Html.pager(
                         path(config.channel()),
                         before,
-                        rounds.size() < ROUNDS ? 0 : Iterables.getLast(rounds).round()));
+                        rounds.size() < ROUNDS
+                                ? 0
+                                : rounds.get(rounds.size() - 1).round()));
     }
 
     private static Section results(ChannelState channel) {

@@ -73,7 +73,7 @@ public final class ConsolePage {
      * The overview without a script, to be saved as a file.
      *
      * @param extra sections that follow the headline
-     * @param styles the contents of their {@code style} elements, which the policy then allows
+     * @param styles the style sheets within those sections, which the policy then allows
      */
     public static String html(ConsoleSnapshot snapshot, List<Section> extra, String... styles) {
         String policy = Arrays.stream(styles)

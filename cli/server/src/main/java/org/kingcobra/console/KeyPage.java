@@ -1,6 +1,5 @@
 package org.kingcobra.console;
 
-import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +65,7 @@ final class KeyPage {
         List<Payment> payments = client.call(new RecentPayments(Optional.of(key), before));
         long next = payments.size() < LedgerQueries.PAGE_PAYMENTS
                 ? 0
-                : Iterables.getLast(payments).number();
+                : payments.get(payments.size() - 1).number();
         return new Section(
                 "payments",
                 "Payments",

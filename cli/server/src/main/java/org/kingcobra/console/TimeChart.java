@@ -1,6 +1,5 @@
 package org.kingcobra.console;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -41,7 +40,7 @@ final class TimeChart {
 
     private TimeChart(List<Point> points, BigDecimal low) {
         this.points = points;
-        long endMillis = Iterables.getLast(points).at.toEpochMilli();
+        long endMillis = points.get(points.size() - 1).at.toEpochMilli();
         spanMillis = Math.max(2_000, endMillis - points.get(0).at.toEpochMilli());
         startMillis = endMillis - spanMillis;
         BigDecimal high = Collections.max(Lists.transform(points, Point::high));
@@ -99,7 +98,7 @@ final class TimeChart {
                 runs(gap).stream().map(this::run),
                 points.stream().map(this::tip),
                 label,
-                Iterables.getLast(points).at);
+                points.get(points.size() - 1).at);
     }
 
     private List<List<Point>> runs(Duration gap) {

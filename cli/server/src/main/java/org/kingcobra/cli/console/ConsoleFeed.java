@@ -1,5 +1,7 @@
 package org.kingcobra.cli.console;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
@@ -98,7 +100,7 @@ final class ConsoleFeed implements AutoCloseable {
         return new ConsoleSite(
                         client,
                         status.latest().current().map(snapshot::withStatus).orElse(snapshot),
-                        activity.get(),
+                        requireNonNull(activity.get()),
                         agreed.problem())
                 .page(path, parameters);
     }

@@ -193,6 +193,8 @@ class ConsoleIT {
     void aBrowserFollowsConvictionsAndStaysAtItsOrigin() throws IOException, InterruptedException {
         browser = openBrowser();
         try {
+            browser.executeCdpCommand(
+                    "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
             resize(1_280);
             browser.get(url.toString());
             awaitText("h1", "Nobody is convicted or suspended.");
@@ -368,8 +370,7 @@ class ConsoleIT {
         ChromeOptions options = new ChromeOptions()
                 .setBinary(chromium.orElseThrow())
                 .addArguments(
-                        "--headless", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--hide-scrollbars")
-                .setExperimentalOption("prefs", Map.of("download.default_directory", folder.toString()));
+                        "--headless", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--hide-scrollbars");
         options.setCapability(ChromeOptions.LOGGING_PREFS, logs);
         return new ChromeDriver(
                 new ChromeDriverService.Builder()
