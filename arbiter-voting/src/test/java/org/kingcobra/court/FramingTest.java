@@ -58,7 +58,7 @@ class FramingTest {
         assertEquals(1_000 + PRICE * TRADES, court.ledger().balance(key("seller")));
         long appeals = court.verdicts.stream()
                 .filter(verdict ->
-                        ((Verdict.Decision) verdict.ground()).panels().size() == 2)
+                        verdict.ground() instanceof Verdict.Decision decision && decision.panels().size() == 2)
                 .count();
         assertTrue(appeals >= TRADES / 10, () -> "expected wrong first panels, got " + appeals);
     }
