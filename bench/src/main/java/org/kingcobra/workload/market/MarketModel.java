@@ -292,12 +292,15 @@ final class MarketModel implements Model {
     void heard(TradeSettled event) {
         boolean isForSeller = court.settle(event, nowMicros);
         routing.settled(event.request());
+        if (event.isPaidToSeller() && !isForSeller) {
+            wrong.add("the court pays a seller that has lost: " + event);
+        }
         court.seller(event.request()).filter(seller -> event.penalty() > 0).ifPresent(courtPayers::add);
         EscrowId id = RequestService.escrow(event.request());
         withTheCourt.remove(id);
         if (open.containsKey(id)) {
             ended(event.request(), isForSeller ? Deal::payee : Deal::payer, "by the court");
-            if (event.isPaidToSeller() != isForSeller) {
+            if (isForSeller && !event.isPaidToSeller()) {
                 wrong.add("the court reports " + event + " against its verdict");
             }
         }
