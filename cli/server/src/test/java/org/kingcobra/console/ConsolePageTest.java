@@ -248,4 +248,11 @@ class ConsolePageTest {
         assertLacks(agreed, "999");
         assertHas(between(page, "replica-0", "replica-1"), "own claim", "batch 999");
     }
+
+    @Test
+    void aReplicaShowsItsAvailabilityOnceAnIntervalHasEnded() {
+        assertLacks(page(), "heard in");
+        IntStream.range(0, 11).forEach(minute -> harness.advance(Duration.ofMinutes(1)));
+        assertHas(between(page(), "replica-0", "members"), "heard in 2 of 2 intervals of 5 min");
+    }
 }

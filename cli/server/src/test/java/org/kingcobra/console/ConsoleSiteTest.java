@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
@@ -168,6 +169,7 @@ class ConsoleSiteTest {
     }
 
     @Test
+    @Tag("full")
     void aCaseKeepsItsAddressAndAWrongArbiterIsNamed() {
         town.openMarket();
         List.of("a", "b", "c").forEach(name -> town.enrol(name, !name.equals("c")));
@@ -197,6 +199,7 @@ class ConsoleSiteTest {
     }
 
     @Test
+    @Tag("full")
     void longListsArePagedOrCut() {
         IntStream.range(0, 60).forEach(i -> town.pay("alice", "bob", 1, ""));
         IntStream.range(0, 300).forEach(i -> town.join("member " + i, "member " + i));

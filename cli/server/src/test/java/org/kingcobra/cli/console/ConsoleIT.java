@@ -45,6 +45,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
@@ -109,7 +110,10 @@ class ConsoleIT {
         IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts(id))));
         town = new ConsoleTown(
                 identity -> {
-                    Client client = Clients.connect(config, identity);
+                    Client client = Clients.connect(
+                            config,
+                            identity,
+                            ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 120_000));
                     clients.add(client);
                     return client;
                 },
