@@ -34,7 +34,7 @@ class SeveralMachinesIT {
             assertTrue(expect(0, folder, client + "--as authority mint 100 alice")
                     .contains("minted=100 to=alice coins=1-100"));
             assertTrue(expect(0, folder, client + "--as alice send 30 bob").contains("sent=30 to=bob payment=2"));
-            assertTrue(expect(0, folder, client + "trail 1").contains("holder=bob how=TRANSFERRED"));
+            assertTrue(expect(0, folder, client + "trail 1").contains("holder=bob how=SENT"));
 
             assertTrue(expect(1, folder, "reconfigure --config group/group.yaml remove 3")
                     .contains("the group refused"));
