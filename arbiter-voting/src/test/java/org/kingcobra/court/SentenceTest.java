@@ -326,7 +326,7 @@ class SentenceTest {
                 ServiceHarness.groupId(),
                 victim.key,
                 channel,
-                new Reading(1, 500, 600));
+                new Reading(new FusionClient(victim.client).latest("attic", 1).join().orThrow().get(0).round(), 500, 600));
         new FusionClient(victim.client).show(told).join().orThrow();
         Verdict verdict = court.onlyConviction();
         assertEquals(
