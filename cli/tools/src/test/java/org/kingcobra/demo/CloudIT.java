@@ -26,7 +26,7 @@ class CloudIT {
         Population population = Population.story(3, Optional.empty());
         CloudReport onGroup = played(Cloud.onGroup(population, Optional.empty()), "--seed 3");
         assertEquals(
-                List.of("false replies 1", "double spend 1", "poor goods 1", "denial 2", "false readings 1"),
+                List.of("false replies 1", "double spend 1", "poor goods 1", "denial 2", "false readings 1", "false claims 1", "wrong votes 1"),
                 onGroup.score().offences().stream()
                         .map(row -> row.name() + " " + row.caught())
                         .toList());
@@ -62,9 +62,9 @@ class CloudIT {
 
     @Test
     void aSmallCloudFindsItsOffendersDespiteHonestMistakes() {
-        CloudReport report = atScale(1, 64);
+        CloudReport report = atScale(1, 64, 150); // Its 15 honest buyers return within a day, so every second trade is observed.
         assertEquals(
-                List.of(5, 0L),
+                List.of(7, 0L),
                 List.of(
                         report.score().offences().size(),
                         report.score().offences().stream()
@@ -80,7 +80,7 @@ class CloudIT {
     void twentySeedsOf257MembersFindNineteenOfTwentyCheatsWithin75Trades() {
         List<Scorecard.Row> cheats = new ArrayList<>();
         for (long seed = 1; seed <= 20; seed++) {
-            atScale(seed, 257).score().offences().stream()
+            atScale(seed, 257, 75).score().offences().stream()
                     .filter(row -> row.name().equals(Matter.POOR_GOODS))
                     .forEach(cheats::add);
         }
@@ -90,9 +90,9 @@ class CloudIT {
         assertTrue(caught >= 0.95 * offenders, caught + " of " + offenders);
     }
 
-    private static CloudReport atScale(long seed, int members) {
+    private static CloudReport atScale(long seed, int members, int rounds) {
         return played(
-                Cloud.inThisThread(Population.atScale(seed, members, 250, 75)),
-                "--seed " + seed + " --members " + members + " --local");
+                Cloud.inThisThread(Population.atScale(seed, members, 250, rounds)),
+                "--seed " + seed + " --members " + members + " --rounds " + rounds + " --local");
     }
 }
