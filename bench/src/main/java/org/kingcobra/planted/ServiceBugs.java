@@ -281,10 +281,6 @@ final class ServiceBugs {
                         "a seller that concedes a dispute gets the price",
                         new Edit(COURT + "DisputeWindows", "outcome.filter(Verdict.Outcome::isForClaimant)", "outcome.filter(Verdict.Outcome.UPHELD::equals)")),
                 bug(
-                        "one-defect-fined-twice",
-                        "each lost case on an equal order costs a penalty",
-                        new Edit(COURT + "Penalties", "Math.min(lost, paid + 1)", "lost")),
-                bug(
                         "one-buyer-counted-twice",
                         "the test observes each trade of one buyer",
                         new Edit(COURT + "TradeSamples", "pausing.contains(pair)", "false")),

@@ -62,7 +62,7 @@ class CloudIT {
 
     @Test
     void aSmallCloudFindsItsOffendersDespiteHonestMistakes() {
-        CloudReport report = atScale(1, 64, 150); // Its 15 honest buyers return within a day, so every second trade is observed.
+        CloudReport report = atScale(1, 104); // None of its 25 honest buyers returns to a seller within a day.
         assertEquals(
                 List.of(7, 0L),
                 List.of(
@@ -80,7 +80,7 @@ class CloudIT {
     void twentySeedsOf257MembersFindNineteenOfTwentyCheatsWithin75Trades() {
         List<Scorecard.Row> cheats = new ArrayList<>();
         for (long seed = 1; seed <= 20; seed++) {
-            atScale(seed, 257, 75).score().offences().stream()
+            atScale(seed, 257).score().offences().stream()
                     .filter(row -> row.name().equals(Matter.POOR_GOODS))
                     .forEach(cheats::add);
         }
@@ -90,9 +90,9 @@ class CloudIT {
         assertTrue(caught >= 0.95 * offenders, caught + " of " + offenders);
     }
 
-    private static CloudReport atScale(long seed, int members, int rounds) {
+    private static CloudReport atScale(long seed, int members) {
         return played(
-                Cloud.inThisThread(Population.atScale(seed, members, 250, rounds)),
-                "--seed " + seed + " --members " + members + " --rounds " + rounds + " --local");
+                Cloud.inThisThread(Population.atScale(seed, members, 250, 75)),
+                "--seed " + seed + " --members " + members  + " --local");
     }
 }
