@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
@@ -81,13 +82,14 @@ class CollusionTest {
         List<List<String>> lines = Files.readAllLines(file).stream().skip(1).map(Splitter.on(',')::splitToList).toList();
         List<String> names = lines.stream().map(line -> line.get(1)).distinct().toList();
         ServiceHarness group = ServiceHarness.with(FusionService.MOUNT);
+        CloseRule rounds = new CloseRule(Duration.ofMinutes(30), Duration.ofDays(4));
         Client bridge = group.client("bridge");
         List<Sensor> sensors = names.stream().map(name -> new Sensor(bridge.id(), name, /* bridged= */ true)).toList();
-        bridge.call(new CreateChannel("lab", ChannelRules.periodic(new ChannelRules.Unit("Cel", 2), Duration.ofMinutes(30), halfWidth, TAU, sensors)));
-        for (List<List<String>> round : Lists.partition(lines, names.size())) {
-            group.advance(Duration.ofMinutes(30));
-            List<SensorValue> values = round.stream()
-                    .map(line -> SensorValue.of(line.get(1), new BigDecimal(line.get(2)).add(BigDecimal.valueOf(names.indexOf(line.get(1)) < TAU ? offset : 0))))
+        bridge.call(new CreateChannel("lab", ChannelRules.periodic(new ChannelRules.Unit("Cel", 2), rounds.period(), halfWidth, TAU, sensors).with(rounds)));
+        group.advance(rounds.grace());
+        for (List<List<String>> some : Lists.partition(lines, 16 * names.size())) {
+            List<SensorValue> values = some.stream()
+.map(line -> SensorValue.of(line.get(1), new BigDecimal(line.get(2)).add(BigDecimal.valueOf(names.indexOf(line.get(1)) < TAU ? offset : 0))).at(rounds.startOf(Long.parseLong(line.get(0)))))
                     .toList();
             assertEquals(Set.of(ACCEPTED), Set.copyOf(bridge.call(new SubmitValues("lab", values))));
         }
