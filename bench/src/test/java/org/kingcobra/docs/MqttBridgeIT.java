@@ -261,7 +261,7 @@ public final class MqttBridgeIT {
     private static String row(JsonNode fused) {
         return ROUNDS.roundAt(Instant.parse(fused.path("time").asText())) + "," + fused.path("outcome").asText()
                 + Stream.of("lo", "hi", "value").map(field -> "," + fused.path(field).decimalValue().setScale(6)).collect(Collectors.joining())
-                + "," + Streams.stream(fused.path("missed")).map(JsonNode::asText).collect(Collectors.joining(";"));
+                + "," + Streams.stream(fused.path("accused")).map(JsonNode::asText).collect(Collectors.joining(";"));
     }
 
     /** Loses one reading in twenty, and repeats another. */

@@ -39,7 +39,7 @@ final class Reports {
                 json.writeStringField("unit", unit.name());
                 json.writeNumberField("sensors", fused.present());
             }
-            names(json, "missed", Lists.transform(round.result().accused(), one -> config.sensor(one.sensor()).name()));
+            names(json, "accused", Lists.transform(round.result().accused(), one -> config.sensor(one.sensor()).name()));
             names(json, "alarmed", Lists.transform(round.watch().alarmed(), one -> config.sensor(one).name()));
             if (round.watch().tauOrWidthIsWrong()) {
                 json.writeBooleanField("tauOrWidthIsWrong", true);
