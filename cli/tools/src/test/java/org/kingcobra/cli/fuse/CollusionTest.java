@@ -86,7 +86,7 @@ class CollusionTest {
         Client bridge = group.client("bridge");
         List<Sensor> sensors = names.stream().map(name -> new Sensor(bridge.id(), name, /* bridged= */ true)).toList();
         bridge.call(new CreateChannel("lab", ChannelRules.periodic(new ChannelRules.Unit("Cel", 2), rounds.period(), halfWidth, TAU, sensors).with(rounds)));
-        group.advance(rounds.grace());
+        group.advanceTo(1_000 * rounds.grace().toMillis());
         for (List<List<String>> some : Lists.partition(lines, 16 * names.size())) {
             List<SensorValue> values = some.stream()
 .map(line -> SensorValue.of(line.get(1), new BigDecimal(line.get(2)).add(BigDecimal.valueOf(names.indexOf(line.get(1)) < TAU ? offset : 0))).at(rounds.startOf(Long.parseLong(line.get(0)))))
