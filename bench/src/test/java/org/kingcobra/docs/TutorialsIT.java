@@ -83,7 +83,7 @@ class TutorialsIT {
         follow(List.of("sensors"), home, () -> {});
     }
 
-    private static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException {
+    static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException {
         writeClassPathJar(home.resolve("class-path.jar"));
         Map<String, String> environment = Map.of(
                 "ROOT", ROOT.toString(),
