@@ -14,7 +14,7 @@ final class Availabilities {
     /**
      * @param isDeclining whether it has declined a request since its last reply
      */
-    private record Activity(int qosMillionths,  boolean isDeclining) {
+    private record Activity(int qosMillionths, boolean isDeclining) {
         static final Activity NEW = new Activity(Qos.INITIAL_MILLIONTHS, /* isDeclining= */ false);
     }
 
@@ -34,25 +34,17 @@ final class Availabilities {
         update(
                 terms.provider(),
                 old -> new Activity(
-                        Qos.afterReply(old.qosMillionths, latencyMillis, frameMillis),
-                        
-                        /* isDeclining= */ false));
+                        Qos.afterReply(old.qosMillionths, latencyMillis, frameMillis), /* isDeclining= */ false));
     }
 
     /** A request has expired, or a dispute is lost. */
     void failed(ClientId seller) {
-        update(
-                seller,
-                old -> new Activity(
-                        Qos.afterFailure(old.qosMillionths),  old.isDeclining));
+        update(seller, old -> new Activity(Qos.afterFailure(old.qosMillionths), old.isDeclining));
     }
 
     /** Junk orders cost their buyer nothing, so a decline leaves the QoS as it is. */
     void declined(ClientId seller) {
-        update(
-                seller,
-                old -> new Activity(
-                        old.qosMillionths,  /* isDeclining= */ true));
+        update(seller, old -> new Activity(old.qosMillionths, /* isDeclining= */ true));
     }
 
     private void update(ClientId seller, UnaryOperator<Activity> change) {
@@ -70,5 +62,4 @@ final class Availabilities {
         Activity activity = activities.getOrDefault(seller, Activity.NEW);
         return activity.isDeclining ? activity.qosMillionths / 2 : activity.qosMillionths;
     }
-
-    }
+}

@@ -85,7 +85,11 @@ public final class Court implements StandingRegistry, MarketCourt {
         notes = new PriceNotes(service, members);
         CaseList cases = new CaseList(service, rules.responseTime());
         Penalties penalties = new Penalties(service, members, treasury);
-        windows = new DisputeWindows(service, new DisputeWindows.Parts(availabilities, scores, stakes, penalties, new TradeSamples(service, members)), cases::size, capacity.tradesAndCases());
+        windows = new DisputeWindows(
+                service,
+                new DisputeWindows.Parts(availabilities, scores, stakes, penalties, new TradeSamples(service, members)),
+                cases::size,
+                capacity.tradesAndCases());
         Procedure procedure = new Procedure(
                 service,
                 rules,
@@ -101,8 +105,7 @@ public final class Court implements StandingRegistry, MarketCourt {
         forServices.action(Offence.Prove.class, verdicts::prove);
         forServices.action(
                 Offence.Observe.class,
-                (seen, call) ->
-                        scores.observe(new ScoreKey(seen.key(), seen.offence()), seen.isBad(), call));
+                (seen, call) -> scores.observe(new ScoreKey(seen.key(), seen.offence()), seen.isBad(), call));
         forServices.command(Offence.Ask.class, procedure::ask);
         service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
         service.on(SensorAccused.class, this::onSensorAccused);
@@ -179,7 +182,10 @@ public final class Court implements StandingRegistry, MarketCourt {
                     + ", up to round " + accused.round();
             verdicts.alarm(
                     new ScoreKey(accused.sensor(), Offence.named(Verdict.FALSE_READINGS)),
-                    Verdict.Alarm.of(ContractScore.TEST, observed, "at most tau sensors are faulty, and an honest one misses the true value"),
+                    Verdict.Alarm.of(
+                            ContractScore.TEST,
+                            observed,
+                            "at most tau sensors are faulty, and an honest one misses the true value"),
                     call);
         }
     }
@@ -221,11 +227,13 @@ public final class Court implements StandingRegistry, MarketCourt {
                 key,
                 members.name(key),
                 standing(key),
-                members.bond(key), stakes.staked(key),
+                members.bond(key),
+                stakes.staked(key),
                 members.leavesAt(key),
                 new MemberRecord.Availability(availabilities.qosMillionths(key), members.attendance(key)),
                 new MemberRecord.Integrity(members.sentence(key), scores.of(key)),
-                records.of(key), notes.of(key));
+                records.of(key),
+                notes.of(key));
     }
 
     /** All bonds, fees and unpaid debts. The court's {@link Money#account} holds at least this much. It reads all of them. */

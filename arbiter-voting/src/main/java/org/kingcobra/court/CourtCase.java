@@ -74,7 +74,9 @@ public record CourtCase(
 
     /** The result of the last panel. */
     Verdict.Outcome outcome() {
-        return matter.reply().isPresent() && 2 * panel().count(Panel.Vote.ABSTAIN) > panel().seats() ? Verdict.Outcome.UNJUDGED : panel().outcome();
+        return matter.reply().isPresent() && 2 * panel().count(Panel.Vote.ABSTAIN) > panel().seats()
+                ? Verdict.Outcome.UNJUDGED
+                : panel().outcome();
     }
 
     /** Whether both parties have seeded the draw. Otherwise one of them could choose its panel, so the whole roll sits. */

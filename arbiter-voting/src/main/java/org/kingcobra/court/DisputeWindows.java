@@ -1,8 +1,7 @@
 package org.kingcobra.court;
 
-import java.math.RoundingMode;
-
 import com.google.common.math.LongMath;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +49,8 @@ final class DisputeWindows {
     }
 
     /** The parts of the court that a trade touches. */
-    record Parts(Availabilities availabilities, Scores scores, Stakes stakes, Penalties penalties, TradeSamples samples) {}
+    record Parts(
+            Availabilities availabilities, Scores scores, Stakes stakes, Penalties penalties, TradeSamples samples) {}
 
     private record Window(Trade trade, TimerId end) {}
 
@@ -89,8 +89,7 @@ final class DisputeWindows {
      */
     private final Map<Integer, Cusum> tests = new TreeMap<>();
 
-    DisputeWindows(
-            Definition service, Parts court, IntSupplier openCases, int tradesMax) {
+    DisputeWindows(Definition service, Parts court, IntSupplier openCases, int tradesMax) {
         this.tradesMax = tradesMax;
         availabilities = court.availabilities;
         scores = court.scores;
@@ -105,16 +104,21 @@ final class DisputeWindows {
         service.on(RequestOpened.class, (opened, call) -> opened(opened.request(), call));
         service.on(RequestEnded.class, (end, call) -> {
             ended(end, call);
-            typeNames.remove(end.request().id()).ifPresent(ofDisputable -> stakes.remove(end.request().provider(), end.request().terms().price()));
+            typeNames
+                    .remove(end.request().id())
+                    .ifPresent(ofDisputable -> stakes.remove(
+                            end.request().provider(), end.request().terms().price()));
         });
-        service.action(AcceptGoods.class, (accept, call) -> settle(takeAsBuyer(accept.request(), call), Optional.empty(), call));
+        service.action(
+                AcceptGoods.class,
+                (accept, call) -> settle(takeAsBuyer(accept.request(), call), Optional.empty(), call));
         service.timer(WindowEnd.class, (end, call) -> settle(take(end.request, call), Optional.empty(), call));
         service.event(CourtCommands.TradeSettled.class);
     }
 
     private void opened(ServiceRequest request, Invocation call) {
         RequestTerms terms = request.terms();
-        
+
         if (!terms.typeTerms().isDisputable()) {
             return;
         }
@@ -142,7 +146,9 @@ final class DisputeWindows {
     boolean hasCapacity(ClientId seller) {
         int trades = Math.max(stakes.trades(seller), scores.unobserved(seller));
         return trades < CourtLimits.TRADES_OF_EACH_SELLER
-                || (trades < CourtLimits.UNOBSERVED_PER_SELLER && scores.hasCapacity() && windows.size() + openCases.getAsInt() < tradesMax);
+                || (trades < CourtLimits.UNOBSERVED_PER_SELLER
+                        && scores.hasCapacity()
+                        && windows.size() + openCases.getAsInt() < tradesMax);
     }
 
     /** A reply passes each earlier request once, and a seller has at most 1,024 open ones. */
@@ -178,7 +184,11 @@ final class DisputeWindows {
             if (request.terms().typeTerms().isDisputable()) {
                 open(
                         end,
-                        new ScoreKey(request.provider(), offence(Matter.POOR_GOODS, request), Optional.of(request.terms().type()), Optional.empty()),
+                        new ScoreKey(
+                                request.provider(),
+                                offence(Matter.POOR_GOODS, request),
+                                Optional.of(request.terms().type()),
+                                Optional.empty()),
                         call);
             }
             return;
@@ -197,7 +207,11 @@ final class DisputeWindows {
     }
 
     private ScoreKey denialScore(ServiceRequest request) {
-        return new ScoreKey(request.provider(), offence(Matter.DENIAL, request), Optional.of(request.terms().type()), Optional.of(request.buyer()));
+        return new ScoreKey(
+                request.provider(),
+                offence(Matter.DENIAL, request),
+                Optional.of(request.terms().type()),
+                Optional.of(request.buyer()));
     }
 
     private Offence offence(String name, ServiceRequest request) {
@@ -220,7 +234,11 @@ final class DisputeWindows {
                 end.body(),
                 isReplied ? Optional.of(request.settlement().reply()) : Optional.empty());
         boolean isObserved = isReplied ? samples.take(request) : request.terms().price() > 0;
-        Trade trade = new Trade(request.id(), matter, request.terms().price(), isObserved ? Optional.of(scores.reserve(score)) : Optional.empty());
+        Trade trade = new Trade(
+                request.id(),
+                matter,
+                request.terms().price(),
+                isObserved ? Optional.of(scores.reserve(score)) : Optional.empty());
         stakes.add(request.provider(), trade.escrowed());
         penalties.open(trade);
         TimerId windowEnd =
@@ -260,10 +278,13 @@ final class DisputeWindows {
         long penalty = penalties.settle(trade, outcome, call);
         stakes.remove(matter.accused(), trade.escrowed());
         if (!toSeller) {
-            call.service(RequestService.class).passOver(matter.type().orElseThrow(), matter.claimant(), matter.accused(), call);
+            call.service(RequestService.class)
+                    .passOver(matter.type().orElseThrow(), matter.claimant(), matter.accused(), call);
         }
         if (isReplied) {
-            call.publish(CourtCommands.subject(matter.accused()), new CourtCommands.TradeSettled(trade.request, trade.price, isPaid, penalty));
+            call.publish(
+                    CourtCommands.subject(matter.accused()),
+                    new CourtCommands.TradeSettled(trade.request, trade.price, isPaid, penalty));
             if (observation == Observation.BAD) {
                 availabilities.failed(matter.accused());
             }

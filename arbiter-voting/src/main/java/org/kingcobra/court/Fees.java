@@ -2,7 +2,6 @@ package org.kingcobra.court;
 
 import com.google.common.collect.Lists;
 import java.util.List;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -43,12 +42,17 @@ final class Fees {
         long fee = feePerSeat * seats;
         treasury.collect(fee, "fee for case " + open.number(), call);
         deposits.update(
-                new Payer(open.number(), call.client()), Deposit.NONE, old -> new Deposit(old.paid + fee, old.credit, old.pledge));
+                new Payer(open.number(), call.client()),
+                Deposit.NONE,
+                old -> new Deposit(old.paid + fee, old.credit, old.pledge));
     }
 
     /** Raises the claimant's deposit to an amount. For a fixed fee, false claims on dear goods would be a good bet on a wrong panel. */
     void raiseTo(CourtCase open, long amount, Invocation call) {
-        Deposit raised = deposits.update(new Payer(open.number(), call.client()), Deposit.NONE, old -> new Deposit(old.paid, old.credit, Math.max(0, amount - old.paid)));
+        Deposit raised = deposits.update(
+                new Payer(open.number(), call.client()),
+                Deposit.NONE,
+                old -> new Deposit(old.paid, old.credit, Math.max(0, amount - old.paid)));
         treasury.collect(raised.pledge, "pledge for case " + open.number(), call);
     }
 

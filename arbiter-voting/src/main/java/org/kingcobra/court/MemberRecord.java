@@ -23,10 +23,12 @@ public record MemberRecord(
         ClientId key,
         String name,
         Standing standing,
-        long bond, long staked,
+        long bond,
+        long staked,
         Optional<Instant> leavesAt,
         Availability availability,
-        Integrity integrity, TrackRecord track,
+        Integrity integrity,
+        TrackRecord track,
         List<Note> notes) {
     /**
      * How well a member responds.
@@ -70,7 +72,13 @@ public record MemberRecord(
      * @param namedFor those of {@link Verdict#WRONG_VOTES}, {@link Verdict#IDLE_SEATS} and {@link Verdict#FALSE_CLAIMS} whose score has
      *     raised an alarm, and has not returned to 0
      */
-    public record TrackRecord(long votesWith, long votesAgainst, long seatsIdle, long claimsWon, long claimsLost, List<String> namedFor) {}
+    public record TrackRecord(
+            long votesWith,
+            long votesAgainst,
+            long seatsIdle,
+            long claimsWon,
+            long claimsLost,
+            List<String> namedFor) {}
 
     /**
      * A suspension.

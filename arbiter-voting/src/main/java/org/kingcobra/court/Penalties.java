@@ -1,13 +1,11 @@
 package org.kingcobra.court;
 
-import java.math.RoundingMode;
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.model.Digest;
-import com.google.common.math.LongMath;
-import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.Definition;
 import java.util.Optional;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
 
 /**
  * What a refund costs. The seller pays twice the price, and the buyer a tenth. Both are burnt, so a claim brings no bounty.
@@ -43,13 +41,19 @@ final class Penalties {
         this.members = members;
         this.treasury = treasury;
         orders = service.map("equal-orders", Digest.class, EqualOrders.class);
-        service.timer(MemoryEnd.class, (end, call) -> store(end.order, get(end.order).used(-1)));
+        service.timer(
+                MemoryEnd.class, (end, call) -> store(end.order, get(end.order).used(-1)));
     }
 
     private static Digest key(DisputeWindows.Trade trade) {
         Matter matter = trade.matter();
-        return Digest.hasher().add(matter.accused().key()).add(matter.type().orElseThrow().number()).add(trade.price())
-                .addSized(ByteString.copyFromUtf8(matter.offence())).addSized(matter.request()).digest();
+        return Digest.hasher()
+                .add(matter.accused().key())
+                .add(matter.type().orElseThrow().number())
+                .add(trade.price())
+                .addSized(ByteString.copyFromUtf8(matter.offence()))
+                .addSized(matter.request())
+                .digest();
     }
 
     /** Each such trade must be {@linkplain #settle settled} once. */
@@ -76,11 +80,16 @@ final class Penalties {
             call.after(CourtRules.MEMORY, new MemoryEnd(key));
         }
         EqualOrders before = get(key);
-        EqualOrders after = new EqualOrders(before.uses - (isRemembered ? 0 : 1), before.paid + (isLost ? 0 : 1),
-                before.lost + (isLost ? 1 : 0), before.hadCase || outcome.isPresent());
+        EqualOrders after = new EqualOrders(
+                before.uses - (isRemembered ? 0 : 1),
+                before.paid + (isLost ? 0 : 1),
+                before.lost + (isLost ? 1 : 0),
+                before.hadCase || outcome.isPresent());
         store(key, after);
         if (isLost) {
-            treasury.burn(treasury.collectUpTo(trade.matter().claimant(), trade.claimCharge(), "charge for a refund", call), call);
+            treasury.burn(
+                    treasury.collectUpTo(trade.matter().claimant(), trade.claimCharge(), "charge for a refund", call),
+                    call);
         }
         long due = (after.penalties() - before.penalties()) * CourtRules.PENALTY_FACTOR * trade.escrowed();
         long penalty = members.charge(trade.matter().accused(), due, "penalty for poor goods", call);

@@ -167,8 +167,13 @@ final class PriceNotes {
 
     /** Adds a note, in place of one of the same kind and type. */
     void add(ClientId key, Note note) {
-        Stream<Note> others = of(key).stream().filter(old -> !(old.kind().equals(note.kind()) && old.type().equals(note.type())));
-        notes.put(key, new Notes(Stream.concat(Stream.of(note), others).limit(CourtLimits.NOTES_PER_MEMBER).toList()));
+        Stream<Note> others = of(key).stream()
+                .filter(old -> !(old.kind().equals(note.kind()) && old.type().equals(note.type())));
+        notes.put(
+                key,
+                new Notes(Stream.concat(Stream.of(note), others)
+                        .limit(CourtLimits.NOTES_PER_MEMBER)
+                        .toList()));
     }
 
     List<Note> of(ClientId key) {

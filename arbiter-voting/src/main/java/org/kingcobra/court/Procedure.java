@@ -8,7 +8,6 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.court.CourtCase.Phase;
 import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Concede;
@@ -41,7 +40,8 @@ final class Procedure {
     /** The parts of the court that a case touches. */
     record Parts(
             Members members,
-            Penalties penalties, TrackRecords records,
+            Penalties penalties,
+            TrackRecords records,
             Scores scores,
             Verdicts verdicts,
             DisputeWindows windows,
@@ -55,7 +55,7 @@ final class Procedure {
     private final Panels panels;
     private final ServiceMap<Long, Trade> trades;
     private final ServiceMap<Long, Offence> questions;
-    
+
     private final ServiceMap<Long, Done> appealsIfAbsent;
 
     Procedure(Definition service, CourtRules rules, Parts court, CaseList cases, int questionsMax) {
@@ -76,7 +76,6 @@ final class Procedure {
         service.action(RevealVote.class, this::revealVote);
         service.action(Appeal.class, this::appeal);
         service.timer(CaseList.PhaseEnd.class, (end, call) -> endPhase(cases.get(end.caseNumber()), call));
-        
     }
 
     private long dispute(Dispute dispute, Invocation call) {
@@ -100,8 +99,8 @@ final class Procedure {
                 Optional.empty(),
                 ask.evidence(),
                 Optional.empty());
-        CourtCase open =
-                newCase(matter, Optional.empty(), Optional.of(Digest.of(call.ordered().payload())), call);
+        CourtCase open = newCase(
+                matter, Optional.empty(), Optional.of(Digest.of(call.ordered().payload())), call);
         int seats = panels.rollSize(matter);
         fees.collect(open, seats, call);
         questions.put(open.number(), ask.offence());
@@ -109,16 +108,21 @@ final class Procedure {
         return open.number();
     }
 
-    private static CourtCase newCase(Matter matter, Optional<RequestId> request, Optional<Digest> commitment, Invocation call) {
-        return new CourtCase(call.nextId(), matter, request, Phase.ANSWER, call.now(), commitment.stream().toList(), List.of());
+    private static CourtCase newCase(
+            Matter matter, Optional<RequestId> request, Optional<Digest> commitment, Invocation call) {
+        return new CourtCase(
+                call.nextId(),
+                matter,
+                request,
+                Phase.ANSWER,
+                call.now(),
+                commitment.stream().toList(),
+                List.of());
     }
 
     private void concede(Concede concede, Invocation call) {
         CourtCase open = cases.takeTurn(concede.caseNumber(), call, Phase.ANSWER, Phase.APPEAL);
-        close(
-                open,
-                open.phase() == Phase.ANSWER ? Outcome.CONCEDED : open.outcome(),
-                call);
+        close(open, open.phase() == Phase.ANSWER ? Outcome.CONCEDED : open.outcome(), call);
     }
 
     private void contest(Contest contest, Invocation call) {
@@ -218,8 +222,7 @@ final class Procedure {
         panel.ballots().stream()
                 .filter(ballot -> ballot.vote().isEmpty())
                 .forEach(ballot -> court.members.missedPanel(ballot.arbiter()));
-        if (!open.isByLot() || open.panels().size() > 1
-                || panels.appealSeats(open.matter()) <= panel.seats()) {
+        if (!open.isByLot() || open.panels().size() > 1 || panels.appealSeats(open.matter()) <= panel.seats()) {
             close(open, open.outcome(), call);
         } else {
             cases.begin(open, Phase.APPEAL, call);
@@ -265,15 +268,16 @@ final class Procedure {
                 .remove(open.number())
                 .filter(offence -> observation != Observation.NONE)
                 .ifPresent(offence -> court.scores.observe(
-                        new Scores.ScoreKey(matter.accused(), offence), observation == Observation.BAD,
-                        call));
+                        new Scores.ScoreKey(matter.accused(), offence), observation == Observation.BAD, call));
     }
 
     /** The asker of a question pays for any answer, so that the arbiters gain nothing by either. */
     private void settleFees(CourtCase open, Outcome outcome, Invocation call) {
         Matter matter = open.matter();
         if (outcome != Outcome.UNDECIDED && outcome != Outcome.UNJUDGED) {
-            fees.payVoters(open, outcome,
+            fees.payVoters(
+                    open,
+                    outcome,
                     outcome.isForClaimant() && open.request().isPresent() ? matter.accused() : matter.claimant(),
                     call);
         }

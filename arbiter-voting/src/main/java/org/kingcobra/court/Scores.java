@@ -1,7 +1,5 @@
 package org.kingcobra.court;
 
-import org.kingcobra.request.TypeId;
-
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +11,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.MemberRecord.Score;
+import org.kingcobra.request.TypeId;
 
 /**
  * The scores of the sequential test. An observation gets its position when the trade ends, and its value when the dispute
@@ -37,7 +36,9 @@ final class Scores {
             if (type.isEmpty()) {
                 return "an observation of an honest key is bad";
             }
-            return victim.isPresent() ? "an honest seller skips an order, which this one buyer chose," : "an honest seller loses a case on an order, which its buyer chose,";
+            return victim.isPresent()
+                    ? "an honest seller skips an order, which this one buyer chose,"
+                    : "an honest seller loses a case on an order, which its buyer chose,";
         }
     }
 
@@ -112,7 +113,7 @@ final class Scores {
 
     /** Whether another trade may queue. The requests that are open may still exceed the limits. */
     boolean hasCapacity() {
-        return queued.size() < CourtLimits.UNOBSERVED ;
+        return queued.size() < CourtLimits.UNOBSERVED;
     }
 
     /** How many observations of a key wait for the test. */
@@ -206,7 +207,8 @@ final class Scores {
                 .filter(entry -> entry.getValue().run.points > 0)
                 .map(entry -> new Score(
                         entry.getKey().offence.name(),
-                        entry.getKey().type, entry.getKey().victim,
+                        entry.getKey().type,
+                        entry.getKey().victim,
                         entry.getKey().offence.test(),
                         entry.getValue().run.points))
                 .sorted(Comparator.comparingInt(Score::points).reversed())

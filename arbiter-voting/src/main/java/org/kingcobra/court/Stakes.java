@@ -1,8 +1,8 @@
 package org.kingcobra.court;
 
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
 
 /**
  * The unsettled trades of each seller. Its bond must cover the penalties for all of them. So a new key, a high price or many
@@ -26,7 +26,8 @@ final class Stakes {
     }
 
     void remove(ClientId seller, long price) {
-        if (unsettled.update(seller, Unsettled.NONE, old -> new Unsettled(old.trades - 1, old.prices - price)).trades == 0) {
+        if (unsettled.update(seller, Unsettled.NONE, old -> new Unsettled(old.trades - 1, old.prices - price)).trades
+                == 0) {
             unsettled.remove(seller);
         }
     }
@@ -37,7 +38,9 @@ final class Stakes {
 
     /** The part of the bond that stands for penalties. */
     long staked(ClientId seller) {
-        return Math.min(members.bond(seller), CourtRules.PENALTY_FACTOR * unsettled.getOrDefault(seller, Unsettled.NONE).prices);
+        return Math.min(
+                members.bond(seller),
+                CourtRules.PENALTY_FACTOR * unsettled.getOrDefault(seller, Unsettled.NONE).prices);
     }
 
     boolean coversAnother(ClientId seller, long price) {

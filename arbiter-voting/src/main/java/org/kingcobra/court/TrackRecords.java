@@ -1,19 +1,18 @@
 package org.kingcobra.court;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.model.Rational;
-import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
-import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
-import com.google.common.collect.Maps;
-import java.util.Optional;
-import java.util.Map;
-import java.time.Duration;
-
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.Verdict.Outcome;
 
@@ -58,8 +57,12 @@ final class TrackRecords {
         String share = naming.bad + " of its " + naming.all;
         Cusum test = test(naming.offence);
         return switch (naming.offence) {
-            case Verdict.WRONG_VOTES -> Verdict.Alarm.of(test, share + " votes were against the verdict", "an honest arbiter votes against a verdict");
-            case Verdict.IDLE_SEATS -> Verdict.Alarm.of(test, share + " seats gave no vote for either side", "a working arbiter abstains or is absent");
+            case Verdict.WRONG_VOTES ->
+                Verdict.Alarm.of(
+                        test, share + " votes were against the verdict", "an honest arbiter votes against a verdict");
+            case Verdict.IDLE_SEATS ->
+                Verdict.Alarm.of(
+                        test, share + " seats gave no vote for either side", "a working arbiter abstains or is absent");
             default -> Verdict.Alarm.of(test, share + " claims were lost", "an honest buyer loses a claim");
         };
     }
@@ -67,7 +70,12 @@ final class TrackRecords {
     void claimEnded(ClientId key, Outcome outcome, Invocation call) {
         if (outcome != Outcome.UNDECIDED && outcome != Outcome.UNJUDGED && members.contains(key)) {
             Tallies old = tallies.getOrDefault(key, Tallies.NONE);
-            tallies.put(key, new Tallies(old.votes, old.seats, observe(old.claims, !outcome.isForClaimant(), key, Verdict.FALSE_CLAIMS, call)));
+            tallies.put(
+                    key,
+                    new Tallies(
+                            old.votes,
+                            old.seats,
+                            observe(old.claims, !outcome.isForClaimant(), key, Verdict.FALSE_CLAIMS, call)));
         }
     }
 
@@ -80,17 +88,25 @@ final class TrackRecords {
             if (members.contains(key)) {
                 boolean isIdle = vote.isEmpty() || (majority.isPresent() && vote.get() == Vote.ABSTAIN);
                 Tallies old = tallies.getOrDefault(key, Tallies.NONE);
-                tallies.put(key, new Tallies(
-                        isIdle || majority.isEmpty() ? old.votes : observe(old.votes, !vote.equals(majority), key, Verdict.WRONG_VOTES, call),
-                        observe(old.seats, isIdle, key, Verdict.IDLE_SEATS, call),
-                        old.claims));
+                tallies.put(
+                        key,
+                        new Tallies(
+                                isIdle || majority.isEmpty()
+                                        ? old.votes
+                                        : observe(old.votes, !vote.equals(majority), key, Verdict.WRONG_VOTES, call),
+                                observe(old.seats, isIdle, key, Verdict.IDLE_SEATS, call),
+                                old.claims));
             }
         });
     }
 
     private static Tally observe(Tally old, boolean isBad, ClientId key, String offence, Invocation call) {
         int points = test(offence).next(old.points, isBad);
-        Tally next = new Tally(old.good + (isBad ? 0 : 1), old.bad + (isBad ? 1 : 0), points, old.isNamed ? points > 0 : test(offence).isAlarm(points));
+        Tally next = new Tally(
+                old.good + (isBad ? 0 : 1),
+                old.bad + (isBad ? 1 : 0),
+                points,
+                old.isNamed ? points > 0 : test(offence).isAlarm(points));
         if (next.isNamed && !old.isNamed) {
             call.after(Duration.ZERO, new Naming(key, offence, next.bad, next.good + next.bad));
         }
@@ -99,8 +115,14 @@ final class TrackRecords {
 
     MemberRecord.TrackRecord of(ClientId key) {
         Tallies all = tallies.getOrDefault(key, Tallies.NONE);
-        Map<String, Tally> byOffence = ImmutableMap.of(Verdict.WRONG_VOTES, all.votes, Verdict.IDLE_SEATS, all.seats, Verdict.FALSE_CLAIMS, all.claims);
-        return new MemberRecord.TrackRecord(all.votes.good, all.votes.bad, all.seats.bad, all.claims.good, all.claims.bad,
+        Map<String, Tally> byOffence = ImmutableMap.of(
+                Verdict.WRONG_VOTES, all.votes, Verdict.IDLE_SEATS, all.seats, Verdict.FALSE_CLAIMS, all.claims);
+        return new MemberRecord.TrackRecord(
+                all.votes.good,
+                all.votes.bad,
+                all.seats.bad,
+                all.claims.good,
+                all.claims.bad,
                 List.copyOf(Maps.filterValues(byOffence, Tally::isNamed).keySet()));
     }
 }

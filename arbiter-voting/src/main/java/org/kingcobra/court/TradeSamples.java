@@ -1,13 +1,13 @@
 package org.kingcobra.court;
 
+import java.time.Duration;
 import org.kingcobra.bft.Answer.Done;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
-import java.time.Duration;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.request.ServiceRequest;
 
 /**
  * Chooses the trades that the test for poor goods observes. Keys and free trades cost nothing, so it takes only paid trades of

@@ -1,13 +1,12 @@
 package org.kingcobra.court;
 
-import org.kingcobra.mac.Ledger;
-
 import java.time.Duration;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.Money;
 
 /**

@@ -1,7 +1,5 @@
 package org.kingcobra.court;
 
-import org.kingcobra.bft.model.Cusum;
-
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -11,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.RequestId;
 
@@ -73,9 +72,13 @@ public record Verdict(
         static Alarm of(Cusum test, String observed, String honestFault) {
             BigDecimal up = POINT.pow(Math.min(test.up(), POINTS_MAX), MathContext.DECIMAL64);
             BigDecimal down = POINT.pow(Math.max(test.down(), -POINTS_MAX), MathContext.DECIMAL64);
-            BigDecimal chance = BigDecimal.ONE.subtract(down).divide(up.subtract(down), new MathContext(2, RoundingMode.DOWN));
-            return new Alarm(test.thresholdBits(), observed,
-                    honestFault + " with a chance of at most " + percent(chance.movePointRight(6).longValue()) + ", given any history");
+            BigDecimal chance =
+                    BigDecimal.ONE.subtract(down).divide(up.subtract(down), new MathContext(2, RoundingMode.DOWN));
+            return new Alarm(
+                    test.thresholdBits(),
+                    observed,
+                    honestFault + " with a chance of at most "
+                            + percent(chance.movePointRight(6).longValue()) + ", given any history");
         }
     }
 

@@ -1,13 +1,12 @@
 package org.kingcobra.request;
 
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
@@ -82,7 +81,8 @@ public final class MarketCommands {
      * @param seller if empty, the market chooses. It then passes the order on when a seller declines it or lets it expire
      * @param timeFrame how long the buyer waits for each seller; if empty, as long as its offer says
      */
-    public record Buy(TypeId type, long priceMax, String text, Optional<ClientId> seller, Optional<Duration> timeFrame) implements Command<Trade> {
+    public record Buy(TypeId type, long priceMax, String text, Optional<ClientId> seller, Optional<Duration> timeFrame)
+            implements Command<Trade> {
         public Buy {
             MarketArguments.price(priceMax);
             MarketArguments.body(ByteString.copyFromUtf8(text));
@@ -110,10 +110,16 @@ public final class MarketCommands {
      *
      * @param text the order while it is open, and then the goods or the reason for a decline; empty unless that is UTF-8
      */
-    public record Trade(RequestId request, ServiceRequest.RequestState state, ClientId seller, long price, Optional<String> text) {
+    public record Trade(
+            RequestId request, ServiceRequest.RequestState state, ClientId seller, long price, Optional<String> text) {
         static Trade of(ServiceRequest request) {
-            ByteString bytes = request.isOpen() ? request.body() : request.settlement().reply();
-            return new Trade(request.id(), request.state(), request.provider(), request.terms().price(),
+            ByteString bytes =
+                    request.isOpen() ? request.body() : request.settlement().reply();
+            return new Trade(
+                    request.id(),
+                    request.state(),
+                    request.provider(),
+                    request.terms().price(),
                     Optional.of(bytes).filter(ByteString::isValidUtf8).map(ByteString::toStringUtf8));
         }
     }

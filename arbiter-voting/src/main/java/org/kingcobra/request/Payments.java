@@ -1,13 +1,11 @@
 package org.kingcobra.request;
 
-import java.time.temporal.ChronoUnit;
-import java.time.Duration;
-import org.kingcobra.mac.Money;
-
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
@@ -16,6 +14,7 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
 /**
@@ -55,7 +54,9 @@ final class Payments {
      * and waits a day longer, so that the market notices the deadline first and can pass the order on.
      */
     static void hold(Invocation call, RequestId id, RequestTerms terms, List<CoinId> coins) {
-        long disputeMicros = terms.typeTerms().isDisputable() ? terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX : 0;
+        long disputeMicros = terms.typeTerms().isDisputable()
+                ? terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX
+                : 0;
         long endMicros = terms.deadlineMicros() + disputeMicros;
         if (!coins.isEmpty()) {
             Ledger ledger = call.service(Ledger.class);
@@ -65,15 +66,22 @@ final class Payments {
             call.require(held.isDone(), MarketStatus.PAYMENT_NOT_HELD, held.name());
         } else if (terms.price() > 0) {
             Duration timeout = Duration.of(endMicros + MarketLimits.DAY_MICROS - call.nowMicros(), ChronoUnit.MICROS);
-            call.call(new Money.HoldFor(id.buyer(),
-                    new Money.Hold(terms.provider(), terms.price(), timeout, "order " + id.message(), Optional.of(escrow(id).name()))));
+            call.call(new Money.HoldFor(
+                    id.buyer(),
+                    new Money.Hold(
+                            terms.provider(),
+                            terms.price(),
+                            timeout,
+                            "order " + id.message(),
+                            Optional.of(escrow(id).name()))));
         }
     }
 
     /** Pays the provider. */
     static void release(Invocation call, ServiceRequest request) {
         if (request.terms().price() > 0) {
-            LedgerStatus released = call.service(Ledger.class).release(escrow(request.id()), call.ordered(), call.context());
+            LedgerStatus released =
+                    call.service(Ledger.class).release(escrow(request.id()), call.ordered(), call.context());
             call.require(released.isDone(), MarketStatus.PAYMENT_NOT_RELEASED, released.name());
         }
     }

@@ -1,7 +1,5 @@
 package org.kingcobra.request;
 
-import org.kingcobra.request.MarketCommands.TypeSupply;
-import org.kingcobra.request.MarketCommands.ListTypes;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +16,12 @@ import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.DeleteType;
 import org.kingcobra.request.MarketCommands.ListOffers;
+import org.kingcobra.request.MarketCommands.ListTypes;
 import org.kingcobra.request.MarketCommands.LookUpType;
 import org.kingcobra.request.MarketCommands.OfferPage;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.RequestType;
+import org.kingcobra.request.MarketCommands.TypeSupply;
 import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.MarketEvents.Removal;
 import org.kingcobra.request.RequestService.MarketCourt;
@@ -62,12 +62,26 @@ final class Registry {
         service.action(WithdrawOffer.class, this::withdraw);
         service.query(LookUpType.class, query -> types.require(query.type(), MarketStatus.TYPE_UNKNOWN));
         service.query(ListOffers.class, this::list);
-        service.query(ListTypes.class, query -> query.after().map(types.all()::after).orElse(types.all())
-                .entries().limit(MarketLimits.LISTED_TYPES).map(type -> supply(type.getKey(), type.getValue())).toList());
+        service.query(
+                ListTypes.class,
+                query -> query.after()
+                        .map(types.all()::after)
+                        .orElse(types.all())
+                        .entries()
+                        .limit(MarketLimits.LISTED_TYPES)
+                        .map(type -> supply(type.getKey(), type.getValue()))
+                        .toList());
     }
 
     private TypeSupply supply(TypeId id, RequestType type) {
-        return new TypeSupply(id, type.name(), type.definer(), offersOf(id).limit(MarketLimits.LISTED_OFFERS).map(ServiceOffer::provider).toList());
+        return new TypeSupply(
+                id,
+                type.name(),
+                type.definer(),
+                offersOf(id)
+                        .limit(MarketLimits.LISTED_OFFERS)
+                        .map(ServiceOffer::provider)
+                        .toList());
     }
 
     private void define(DefineType command, Invocation call) {
@@ -101,8 +115,11 @@ final class Registry {
                 "expected at most " + type.terms().priceMax());
         if (type.terms().isDisputable()) {
             long covered = call.service(MarketCourt.class).coveredSales(call.client());
-            call.require(command.price() <= covered, MarketStatus.BOND_TOO_SMALL,
-                    "your bond covers unsettled sales of " + covered + ": join again with a bond of twice your unsettled sales");
+            call.require(
+                    command.price() <= covered,
+                    MarketStatus.BOND_TOO_SMALL,
+                    "your bond covers unsettled sales of " + covered
+                            + ": join again with a bond of twice your unsettled sales");
         }
         ServiceOffer offer = new ServiceOffer(
                 command.type(),

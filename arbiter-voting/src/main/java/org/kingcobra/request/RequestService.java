@@ -107,8 +107,9 @@ public final class RequestService {
      */
     public static boolean settle(RequestId id, boolean toSeller, Invocation call) {
         Ledger ledger = call.service(Ledger.class);
-        boolean isPaid =
-                toSeller && ledger.release(Payments.escrow(id), call.ordered(), call.context()).isDone();
+        boolean isPaid = toSeller
+                && ledger.release(Payments.escrow(id), call.ordered(), call.context())
+                        .isDone();
         if (!isPaid) {
             var unusedIfClosed = ledger.refund(Payments.escrow(id));
         }

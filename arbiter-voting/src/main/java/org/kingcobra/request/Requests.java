@@ -1,34 +1,30 @@
 package org.kingcobra.request;
 
-import org.kingcobra.bft.service.ServiceMap;
-import java.util.stream.Stream;
-import com.google.protobuf.ByteString;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.service.TimerId;
-
-import org.kingcobra.request.MarketCommands.Trade;
-import org.kingcobra.request.MarketCommands.LookUpTrade;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.Buy;
 import static org.kingcobra.bft.model.Invariants.check;
 
-import java.util.Comparator;
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.Deliver;
 import org.kingcobra.request.MarketCommands.ListOpenRequests;
 import org.kingcobra.request.MarketCommands.LookUpRequest;
+import org.kingcobra.request.MarketCommands.LookUpTrade;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.Trade;
 import org.kingcobra.request.MarketEvents.RequestClosed;
 import org.kingcobra.request.MarketEvents.RequestOpened;
-import org.kingcobra.request.RequestService.MarketCourt;
 import org.kingcobra.request.RequestService.RequestEnded;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
@@ -85,9 +81,20 @@ final class Requests {
 
     private Trade buy(Buy buy, Invocation call) {
         call.require(call.nowMicros() > 0, MarketStatus.AGREED_TIME_UNKNOWN);
-        PurchaseOrder order = new PurchaseOrder(MessageId.assigned(call.nextId()), buy.type(), buy.seller(), buy.priceMax(), List.of(),
-                buy.timeFrame().map(TimeUnit.MICROSECONDS::convert).orElse(0L), ByteString.copyFromUtf8(buy.text()), Optional.empty());
-        return Trade.of(place(new RequestId(call.client(), order.message()), order, Digest.of(call.ordered().payload()), call));
+        PurchaseOrder order = new PurchaseOrder(
+                MessageId.assigned(call.nextId()),
+                buy.type(),
+                buy.seller(),
+                buy.priceMax(),
+                List.of(),
+                buy.timeFrame().map(TimeUnit.MICROSECONDS::convert).orElse(0L),
+                ByteString.copyFromUtf8(buy.text()),
+                Optional.empty());
+        return Trade.of(place(
+                new RequestId(call.client(), order.message()),
+                order,
+                Digest.of(call.ordered().payload()),
+                call));
     }
 
     private Trade deliver(Deliver goods, Invocation call) {
@@ -111,10 +118,18 @@ final class Requests {
         return request;
     }
 
-    private ServiceRequest requestOf(RequestId id, PurchaseOrder order, ServiceOffer offer, Digest content, Invocation call) {
+    private ServiceRequest requestOf(
+            RequestId id, PurchaseOrder order, ServiceOffer offer, Digest content, Invocation call) {
         long frameMicros = order.timeFrameMicros() == 0 ? offer.leastTimeFrameMicros() : order.timeFrameMicros();
-        RequestTerms terms = new RequestTerms(order.type(), offer.provider(), offer.price(), call.nowMicros(),
-                Math.addExact(call.nowMicros(), frameMicros), content, call.nextId(), registry.requireType(order.type(), order.schema()).terms());
+        RequestTerms terms = new RequestTerms(
+                order.type(),
+                offer.provider(),
+                offer.price(),
+                call.nowMicros(),
+                Math.addExact(call.nowMicros(), frameMicros),
+                content,
+                call.nextId(),
+                registry.requireType(order.type(), order.schema()).terms());
         return new ServiceRequest(id, terms, order.body(), Settlement.OPEN);
     }
 
@@ -146,7 +161,8 @@ final class Requests {
         if (order.provider().isEmpty()) {
             return router.choose(call.client(), order, List.of(), call);
         }
-        ServiceOffer offer = registry.offer(order.type(), order.provider().get()).orElseThrow(() -> new RefusedException(MarketStatus.NOT_OFFERED));
+        ServiceOffer offer = registry.offer(order.type(), order.provider().get())
+                .orElseThrow(() -> new RefusedException(MarketStatus.NOT_OFFERED));
         call.require(Router.maySell(offer.provider(), call), MarketStatus.PROVIDER_OUT_OF_SERVICE);
         call.require(!offer.provider().equals(call.client()), MarketStatus.BUYER_IS_THE_PROVIDER);
         call.require(order.allowsPrice(offer.price()), MarketStatus.PRICE_IS_NOT_THE_QUOTE);
@@ -198,8 +214,14 @@ final class Requests {
         Payments.refund(call, request);
         Optional<Route> route = routes.get(request.id());
         if (route.isPresent()) {
-            boolean isDown = end.state() == RequestState.EXPIRED && route.get().order.timeFrameMicros() == 0;
-            router.add(new Router.Setback(request.terms().type(), isDown ? Optional.empty() : Optional.of(request.buyer()), request.provider()), call);
+            boolean isDown =
+                    end.state() == RequestState.EXPIRED && route.get().order.timeFrameMicros() == 0;
+            router.add(
+                    new Router.Setback(
+                            request.terms().type(),
+                            isDown ? Optional.empty() : Optional.of(request.buyer()),
+                            request.provider()),
+                    call);
             if (route.get().tried.size() < MarketLimits.SELLERS_PER_ORDER && passOn(request, end, route.get(), call)) {
                 return request.ended(end);
             }
@@ -220,7 +242,12 @@ final class Requests {
             return false;
         }
         book.replace(next, deadline(next, call), call);
-        routes.put(next.id(), new Route(route.order, Stream.concat(route.tried.stream(), Stream.of(offer.provider())).toList()));
+        routes.put(
+                next.id(),
+                new Route(
+                        route.order,
+                        Stream.concat(route.tried.stream(), Stream.of(offer.provider()))
+                                .toList()));
         call.emit(new RequestEnded(failed.ended(end), failed.body(), /* isPassedOn= */ true));
         announce(next, offer, call);
         return true;

@@ -1,22 +1,21 @@
 package org.kingcobra.request;
 
+import com.google.common.collect.Comparators;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
-import org.kingcobra.bft.service.ServiceIndex;
-import org.kingcobra.bft.model.Rational;
-import org.kingcobra.bft.service.Definition;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.RefusedException;
-import java.util.Comparator;
-import java.util.stream.Collectors;
-import java.util.TreeSet;
-import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
-import java.util.Optional;
-import com.google.common.collect.Comparators;
-
+import org.kingcobra.bft.service.ServiceIndex;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.request.RequestService.MarketCourt;
 
 /**
@@ -62,8 +61,10 @@ final class Router {
 
     /** Ranks a seller last for a while. Each new setback removes the oldest one if that has ended, or the table is full. */
     void add(Setback setback, Invocation call) {
-        setbacksByEnd.first()
-                .filter(oldest -> oldest.getKey() <= call.nowMicros() || setbackEndsMicros.size() >= MarketLimits.SETBACKS)
+        setbacksByEnd
+                .first()
+                .filter(oldest ->
+                        oldest.getKey() <= call.nowMicros() || setbackEndsMicros.size() >= MarketLimits.SETBACKS)
                 .ifPresent(oldest -> setbackEndsMicros.remove(oldest.getValue().getKey()));
         setbackEndsMicros.put(setback, call.nowMicros() + MarketLimits.SETBACK_MICROS);
     }
@@ -72,7 +73,9 @@ final class Router {
     ServiceOffer choose(ClientId buyer, PurchaseOrder order, List<ClientId> tried, Invocation call) {
         Optional<MarketCourt> court = call.context().findService(MarketCourt.class);
         List<ServiceOffer> fitting = registry.offersOf(order.type())
-                .filter(offer -> order.allowsPrice(offer.price()) && !offer.provider().equals(buyer) && !tried.contains(offer.provider()))
+                .filter(offer -> order.allowsPrice(offer.price())
+                        && !offer.provider().equals(buyer)
+                        && !tried.contains(offer.provider()))
                 .filter(offer -> order.timeFrameMicros() == 0 || order.timeFrameMicros() >= offer.timeFrameMicros())
                 .toList();
         service.spend((long) CANDIDATE_STEPS * fitting.size());
@@ -81,12 +84,24 @@ final class Router {
                 .filter(offer -> maySell(offer.provider(), call))
                 .map(offer -> new Candidate(
                         setBack.contains(offer.provider()),
-                        order.coins().isEmpty() && order.timeFrameMicros() == 0 && offer.leastTimeFrameMicros() > MarketLimits.HOUR_MICROS,
-                        Rational.of(court.map(rater -> rater.routingWeight(offer.provider())).orElse(1), 1L + book.countOpenAt(offer.provider())),
+                        order.coins().isEmpty()
+                                && order.timeFrameMicros() == 0
+                                && offer.leastTimeFrameMicros() > MarketLimits.HOUR_MICROS,
+                        Rational.of(
+                                court.map(rater -> rater.routingWeight(offer.provider()))
+                                        .orElse(1),
+                                1L + book.countOpenAt(offer.provider())),
                         offer))
                 .collect(Comparators.least(MarketLimits.LISTED_OFFERS, BEST_FIRST));
-        call.require(!best.isEmpty(), MarketStatus.NOT_OFFERED, "no other seller in good standing offers it on these terms: look at the offers");
-        return best.stream().map(Candidate::offer).filter(offer -> hasCapacity(offer, call)).findFirst().orElseThrow(Router::busy);
+        call.require(
+                !best.isEmpty(),
+                MarketStatus.NOT_OFFERED,
+                "no other seller in good standing offers it on these terms: look at the offers");
+        return best.stream()
+                .map(Candidate::offer)
+                .filter(offer -> hasCapacity(offer, call))
+                .findFirst()
+                .orElseThrow(Router::busy);
     }
 
     private Set<ClientId> setBack(TypeId type, ClientId buyer, Invocation call) {
@@ -108,7 +123,8 @@ final class Router {
     }
 
     static RefusedException busy() {
-        return new RefusedException(MarketStatus.PROVIDER_BUSY,
+        return new RefusedException(
+                MarketStatus.PROVIDER_BUSY,
                 "the seller has as many unsettled trades as its bond and the limits allow: accept goods, or order again later");
     }
 }

@@ -1,8 +1,5 @@
 package org.kingcobra.court;
 
-import java.util.Map;
-import java.util.TreeMap;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.court.CourtFixture.CORRUPT;
 import static org.kingcobra.court.CourtFixture.GOOD;
@@ -16,10 +13,11 @@ import static org.kingcobra.court.CourtFixture.withRoll;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;

@@ -39,7 +39,7 @@ class FramingTest {
                 .toList());
         Party seller = court.seller("seller", 1_000);
         seller.follow(defence);
-        
+
         for (int trade = 0; trade < TRADES && seller.record().standing() != Standing.SUSPENDED; trade++) {
             Party rival = court.member("rival " + trade, 100);
             rival.follow(NO_APPEAL);
@@ -54,11 +54,12 @@ class FramingTest {
     void rivalLosesItsMoneyAndSuspendsNobody() {
         CourtFixture court = siege(Litigant.Policy.DEFAULT);
         assertEquals(List.of(), suspensions(court));
-        IntStream.range(0, TRADES).forEach(trade -> assertEquals(95, court.ledger().balance(key("rival " + trade))));
+        IntStream.range(0, TRADES)
+                .forEach(trade -> assertEquals(95, court.ledger().balance(key("rival " + trade))));
         assertEquals(1_000 + PRICE * TRADES, court.ledger().balance(key("seller")));
         long appeals = court.verdicts.stream()
-                .filter(verdict ->
-                        verdict.ground() instanceof Verdict.Decision decision && decision.panels().size() == 2)
+                .filter(verdict -> verdict.ground() instanceof Verdict.Decision decision
+                        && decision.panels().size() == 2)
                 .count();
         assertTrue(appeals >= TRADES / 10, () -> "expected wrong first panels, got " + appeals);
     }

@@ -1,21 +1,6 @@
 package org.kingcobra.court;
 
-import java.util.List;
-import org.kingcobra.court.client.Litigant;
-import org.kingcobra.request.TypeTerms;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.MarketLimits;
-import java.util.stream.IntStream;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.bft.Client;
-import java.util.Collections;
-import java.util.Optional;
-import java.time.Duration;
-import org.kingcobra.request.MarketStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static org.kingcobra.court.CourtFixture.GOOD;
 import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.POOR;
@@ -23,14 +8,29 @@ import static org.kingcobra.court.CourtFixture.PRICE;
 import static org.kingcobra.court.CourtFixture.WINDOW;
 import static org.kingcobra.court.CourtFixture.assertRefused;
 import static org.kingcobra.court.CourtFixture.withRoll;
-import org.kingcobra.court.CourtFixture.Party;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.client.Litigant;
 import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.Deliver;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.Deliver;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
 
 /** What cheating and framing cost, and which trades move a score. */
 class PenaltyTest {
@@ -95,7 +95,11 @@ class PenaltyTest {
 
     @Test
     void ownTradesNeitherStallNorDiluteAScoreBeyondOneADayForEachBond() {
-        seller.client.call(new DefineType(OWN, "own", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.TIME_FRAME_MICROS_MAX)));
+        seller.client.call(new DefineType(
+                OWN,
+                "own",
+                Optional.empty(),
+                TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.TIME_FRAME_MICROS_MAX)));
         offer(OWN, PRICE);
         var unusedAndOpen = buy(court.member("staller", 100), OWN, "wait");
         lose(rival, "first");
@@ -113,7 +117,8 @@ class PenaltyTest {
 
     @Test
     void aBondCoversUnsettledSalesOfHalfItsValue() {
-        assertRefused(MarketStatus.BOND_TOO_SMALL, seller.client, new RegisterOffer(GOODS, "goods", 51, 0, Optional.empty()));
+        assertRefused(
+                MarketStatus.BOND_TOO_SMALL, seller.client, new RegisterOffer(GOODS, "goods", 51, 0, Optional.empty()));
         IntStream.range(0, 5).forEach(trade -> rival.buy(seller, GOOD));
         assertRefused(MarketStatus.PROVIDER_BUSY, rival.client, new Buy(GOODS, PRICE, "sixth"));
         seller.client.call(new Join("seller", Optional.of(120L)));
@@ -131,7 +136,9 @@ class PenaltyTest {
         Party buyer = ignorant.member("buyer", 100);
         long number = buyer.dispute(buyer.buy(cheat, POOR));
         ignorant.run();
-        assertEquals(List.of(Verdict.Outcome.UNJUDGED, 109L, 80L, 0), List.of(ignorant.outcome(number), buyer.balance(), cheat.balance(), cheat.points(Matter.POOR_GOODS)));
+        assertEquals(
+                List.of(Verdict.Outcome.UNJUDGED, 109L, 80L, 0),
+                List.of(ignorant.outcome(number), buyer.balance(), cheat.balance(), cheat.points(Matter.POOR_GOODS)));
         ignorant.assertSound();
     }
 

@@ -1,27 +1,6 @@
 package org.kingcobra.court;
 
-import java.util.Set;
-
-import org.kingcobra.mac.LedgerCommands;
-import org.kingcobra.court.client.CourtReader;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
-import org.kingcobra.bft.Standing;
-import org.kingcobra.request.RequestId;
-import java.util.ArrayList;
-import org.kingcobra.request.MarketClient;
-import java.util.stream.IntStream;
-import org.kingcobra.request.typed.RequestSchema;
-import org.kingcobra.request.typed.TypedMarket;
-import org.kingcobra.request.ServiceRequest;
-import java.util.Optional;
-import java.time.Duration;
-import org.kingcobra.request.MarketStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import static org.kingcobra.court.CourtFixture.FRAME;
 import static org.kingcobra.court.CourtFixture.GOOD;
 import static org.kingcobra.court.CourtFixture.GOODS;
@@ -30,7 +9,19 @@ import static org.kingcobra.court.CourtFixture.WINDOW;
 import static org.kingcobra.court.CourtFixture.assertRefused;
 import static org.kingcobra.court.CourtFixture.micros;
 import static org.kingcobra.court.CourtFixture.withRoll;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Standing;
 import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.Deliver;
@@ -38,7 +29,12 @@ import org.kingcobra.request.MarketCommands.ListTypes;
 import org.kingcobra.request.MarketCommands.LookUpTrade;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.Trade;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.typed.RequestSchema;
+import org.kingcobra.request.typed.TypedMarket;
 
 /** Orders by amount find a seller that works. */
 class RoutingTest {
@@ -76,12 +72,14 @@ class RoutingTest {
         List<ServiceRequest> ended = new ArrayList<>();
         new MarketClient(buyer.client).onReplies(ended::add);
         RequestId request = declined(buyer, ORDER);
-        assertEquals(List.of(0L, 60L), List.of(cheap.record().staked(), dear.record().staked()));
+        assertEquals(
+                List.of(0L, 60L), List.of(cheap.record().staked(), dear.record().staked()));
         assertRefused(MarketStatus.NOT_THE_PROVIDER, cheap.client, new Deliver(request, "late"));
         dear.client.call(new Deliver(request, "good"));
         court.pass(WINDOW);
         assertEquals(new Trade(request, RequestState.REPLIED, dear.key, 30, Optional.of("good")), now(request));
-        assertEquals(List.of(70L, 100L, 130L, 1), List.of(buyer.balance(), cheap.balance(), dear.balance(), ended.size()));
+        assertEquals(
+                List.of(70L, 100L, 130L, 1), List.of(buyer.balance(), cheap.balance(), dear.balance(), ended.size()));
     }
 
     @Test
@@ -100,15 +98,19 @@ class RoutingTest {
         Party third = seller("third", 5, FRAME);
         RequestId request = buyer.client.call(ORDER).request();
         court.pass(FRAME);
-        assertEquals(List.of(third.key, third.key), List.of(now(request).seller(), other.client.call(ORDER).seller()));
+        assertEquals(
+                List.of(third.key, third.key),
+                List.of(now(request).seller(), other.client.call(ORDER).seller()));
     }
 
     @Test
     void anOrderStaysWithinItsSellerItsLimitAndItsBuyersMoney() {
         Party poor = court.party("poor", 0);
         court.authority.call(new LedgerCommands.Mint(10, 1, poor.key));
-        for (RequestId request : List.of(declined(buyer, new Buy(GOODS, 50, "order", Optional.of(cheap.key), Optional.empty())),
-                declined(buyer, new Buy(GOODS, 29, "order")), declined(poor, ORDER))) {
+        for (RequestId request : List.of(
+                declined(buyer, new Buy(GOODS, 50, "order", Optional.of(cheap.key), Optional.empty())),
+                declined(buyer, new Buy(GOODS, 29, "order")),
+                declined(poor, ORDER))) {
             assertEquals(RequestState.DECLINED, now(request).state());
         }
         assertEquals(List.of(100L, 10L), List.of(buyer.balance(), poor.balance()));
@@ -118,7 +120,8 @@ class RoutingTest {
     void sellersThatAreSuspendedOrTakeDaysArePassedOver() {
         for (int trade = 0; trade < 6; trade++) {
             Party victim = court.member("victim " + trade, 100);
-            RequestId request = victim.client.call(new Buy(GOODS, 50, "order " + trade)).request();
+            RequestId request =
+                    victim.client.call(new Buy(GOODS, 50, "order " + trade)).request();
             cheap.client.call(new Deliver(request, "poor"));
             cheap.client.call(new CourtCommands.Concede(victim.dispute(request)));
         }
@@ -158,6 +161,7 @@ class RoutingTest {
     void aForgottenIdOfTheMarketsChoiceBlocksNoOwnId() {
         var unused = declined(buyer, new Buy(GOODS, 3, "order"));
         court.pass(Duration.ofDays(8));
-        assertEquals(RequestState.OPEN, now(buyer.order(court.seller("usual", 0))).state());
+        assertEquals(
+                RequestState.OPEN, now(buyer.order(court.seller("usual", 0))).state());
     }
 }

@@ -196,8 +196,12 @@ class SentenceTest {
         assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Payout(eve.key, 100));
         assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Burn(100));
         ClientId account = Money.account(Court.TAG);
-        assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.PayFor(account, new Money.Pay(eve.key, 100)));
-        assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.HoldFor(account, new Money.Hold(eve.key, 100, MONTH)));
+        assertRefused(
+                LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.PayFor(account, new Money.Pay(eve.key, 100)));
+        assertRefused(
+                LedgerStatus.ONLY_FOR_SERVICES,
+                eve.client,
+                new Money.HoldFor(account, new Money.Hold(eve.key, 100, MONTH)));
     }
 
     @Test
@@ -298,7 +302,8 @@ class SentenceTest {
     }
 
     private void measure(FusionConfig channel, int rounds) {
-        long first = channel.rules().closeRule().roundAt(Instant.ofEpochMilli(court.harness.agreedTimeMicros() / 1_000));
+        long first =
+                channel.rules().closeRule().roundAt(Instant.ofEpochMilli(court.harness.agreedTimeMicros() / 1_000));
         for (long round = first; round < first + rounds; round++) {
             for (int i = 0; i < 5; i++) {
                 long lo = i == 4 ? 5_000 : i;
@@ -329,7 +334,15 @@ class SentenceTest {
                 ServiceHarness.groupId(),
                 victim.key,
                 channel,
-                new Reading(new FusionClient(victim.client).latest("attic", 1).join().orThrow().get(0).round(), 500, 600));
+                new Reading(
+                        new FusionClient(victim.client)
+                                .latest("attic", 1)
+                                .join()
+                                .orThrow()
+                                .get(0)
+                                .round(),
+                        500,
+                        600));
         new FusionClient(victim.client).show(told).join().orThrow();
         Verdict verdict = court.onlyConviction();
         assertEquals(

@@ -1,7 +1,5 @@
 package org.kingcobra.request;
 
-import org.kingcobra.mac.LedgerStatus;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -26,6 +24,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.typed.RequestSchema;

@@ -279,7 +279,10 @@ final class ServiceBugs {
                 bug(
                         "seller-paid-after-conceding",
                         "a seller that concedes a dispute gets the price",
-                        new Edit(COURT + "DisputeWindows", "outcome.filter(Verdict.Outcome::isForClaimant)", "outcome.filter(Verdict.Outcome.UPHELD::equals)")),
+                        new Edit(
+                                COURT + "DisputeWindows",
+                                "outcome.filter(Verdict.Outcome::isForClaimant)",
+                                "outcome.filter(Verdict.Outcome.UPHELD::equals)")),
                 bug(
                         "one-buyer-counted-twice",
                         "the test observes each trade of one buyer",

@@ -1,30 +1,29 @@
 package org.kingcobra.workload;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.mac.Payment;
-import java.util.Map;
-import java.util.ArrayList;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.mac.Money;
-import java.util.ArrayDeque;
-import java.util.List;
-import org.kingcobra.mac.LedgerStatus;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.LedgerQueries;
 import java.util.TreeMap;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinId;
 import java.util.stream.Stream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
-
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
+import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
 /** A reference model of payments by amount: a balance and a list of payments for each key, without coins. */
@@ -78,18 +77,27 @@ final class AccountModel {
                 addLine(mint.receiver(), new Paid(++lastNumber, signer, mint.receiver(), amount, Optional.of("")));
             });
             NamedRequest.decode(payload, Retire.class)
-                    .ifPresent(retire -> credit(signer, -ledger.value(new CoinId(retire.coins().get(0).serial()))));
+                    .ifPresent(retire -> credit(
+                            signer,
+                            -ledger.value(new CoinId(retire.coins().get(0).serial()))));
             NamedRequest.decode(payload, StatementOf.class)
-                    .ifPresent(query -> compare(query, NamedRequest.answer(query, reply).orThrow()));
+                    .ifPresent(query ->
+                            compare(query, NamedRequest.answer(query, reply).orThrow()));
         }
     }
 
     private void pay(ClientId payer, Money.Pay pay, Reply reply) {
         boolean isCovered = pay.amount() <= balances.getOrDefault(payer, 0L);
-        expect("the status of " + pay, isCovered ? LedgerStatus.DONE : LedgerStatus.INSUFFICIENT_FUNDS, LedgerStatus.of(reply));
+        expect(
+                "the status of " + pay,
+                isCovered ? LedgerStatus.DONE : LedgerStatus.INSUFFICIENT_FUNDS,
+                LedgerStatus.of(reply));
         if (reply.isDone()) {
             Paid paid = new Paid(++lastNumber, payer, pay.to(), pay.amount(), pay.reference());
-            expect("the answer to " + pay, paid, Paid.of(NamedRequest.answer(pay, reply).orThrow()));
+            expect(
+                    "the answer to " + pay,
+                    paid,
+                    Paid.of(NamedRequest.answer(pay, reply).orThrow()));
             credit(payer, -pay.amount());
             credit(pay.to(), pay.amount());
             Stream.of(payer, pay.to()).distinct().forEach(account -> addLine(account, paid));

@@ -1,15 +1,11 @@
 package org.kingcobra.workload;
 
-import org.kingcobra.mac.LedgerCommands;
-import java.util.function.Function;
-import org.kingcobra.mac.Money;
-import org.kingcobra.mac.LedgerQueries;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -17,10 +13,13 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
@@ -99,7 +98,8 @@ final class CoinModel {
         if (reply.isDone()) {
             ByteString payload = command.payload();
             NamedRequest.decode(payload, Money.Pay.class).ifPresent(pay -> forget(List.of(command.client(), pay.to())));
-            NamedRequest.decode(payload, LedgerCommands.MergeCoins.class).ifPresent(merge -> forget(List.of(command.client())));
+            NamedRequest.decode(payload, LedgerCommands.MergeCoins.class)
+                    .ifPresent(merge -> forget(List.of(command.client())));
             NamedRequest.decode(payload, Retire.class)
                     .map(asked -> new CoinId(asked.coins().get(0).serial()))
                     .filter(id -> id.serial() > coins.size() || !coin(id).isKnown)
@@ -123,7 +123,8 @@ final class CoinModel {
                 Optional<LedgerQueries.CoinState> state = ledger.apply(new CoinId(i + 1L));
                 knowsAllCoins = state.isEmpty();
                 if (state.isPresent()) {
-                    Coin coin = new Coin(state.get().denomination(), state.get().holder().orElse(mint));
+                    Coin coin = new Coin(
+                            state.get().denomination(), state.get().holder().orElse(mint));
                     coin.hop = state.get().hop();
                     coin.retired = state.get().holder().isEmpty();
                     if (i == coins.size()) {
@@ -178,7 +179,7 @@ final class CoinModel {
         CoinId first = new CoinId(coins.size() + 1L);
         for (int i = 0; i < asked.count(); i++) {
             coins.add(new Coin(asked.denomination(), asked.receiver()));
-            }
+        }
         return Optional.of(done(new Minted(first, asked.count())));
     }
 

@@ -1,13 +1,12 @@
 package org.kingcobra.workload;
 
-import org.kingcobra.mac.LedgerQueries;
-import org.kingcobra.bft.NamedRequest;
-
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.SimEvent;

@@ -1,8 +1,5 @@
 package org.kingcobra.workload;
 
-import org.kingcobra.mac.Money;
-import org.kingcobra.mac.LedgerQueries;
-
 import java.io.Reader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,9 +15,11 @@ import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Size;
@@ -103,7 +102,9 @@ final class Trader extends ServiceUser {
         return switch (random.below(6)) {
             case 0 -> RequestedOperation.of(new LedgerQueries.StatementOf(all.get(me), random.below(8)));
             case 1 -> RequestedOperation.of(new LedgerCommands.MergeCoins());
-            default -> RequestedOperation.of(new Money.Pay(random.pick(all), 1L + random.below(9), "bill " + random.below(100)));
+            default ->
+                RequestedOperation.of(
+                        new Money.Pay(random.pick(all), 1L + random.below(9), "bill " + random.below(100)));
         };
     }
 

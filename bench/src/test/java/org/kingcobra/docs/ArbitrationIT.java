@@ -1,21 +1,17 @@
 package org.kingcobra.docs;
 
-import java.io.IOException;
-import org.kingcobra.launcher.Launcher;
-
-import java.util.stream.Stream;
-import java.net.URI;
-
-import java.net.ConnectException;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse;
-import java.net.http.HttpRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.common.util.concurrent.MoreExecutors;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +23,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,12 +36,14 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.cli.StandardServices;
+import org.kingcobra.launcher.Launcher;
 
 /** The commands of the page on disputes print the documented output, on four replicas with TLS and files. */
 @Timeout(300)
 class ArbitrationIT {
     private static final Pattern STEP = Pattern.compile("(?m)^\\$ kingcobra (.*)\n(.*)|^    kingcobra (.*) &$");
-    private static final Pattern CURL = Pattern.compile("(?m)^\\$ curl [^/]*(/[^ ']*)'?(?: -H '(.*?): (.*?)')?(?: --json '(.*)')?\n(.*)");
+    private static final Pattern CURL =
+            Pattern.compile("(?m)^\\$ curl [^/]*(/[^ ']*)'?(?: -H '(.*?): (.*?)')?(?: --json '(.*)')?\n(.*)");
     private static final String GATEWAY = "127.0.0.1:7680";
     private static final String ANY = "...";
 
@@ -71,7 +70,8 @@ class ArbitrationIT {
 
     private List<String> words(String line) {
         List<String> words = new ArrayList<>(Splitter.on(' ')
-                .splitToList(line.replace("alice/...", request).replace(GATEWAY, gateway)
+                .splitToList(line.replace("alice/...", request)
+                        .replace(GATEWAY, gateway)
                         .replace("./judge.sh", folder.resolve("judge.sh").toString())));
         words.add(1, "--config=" + folder.resolve(GroupConfig.FILE_NAME));
         return words;
@@ -79,10 +79,17 @@ class ArbitrationIT {
 
     /** A gateway ends only with its process. */
     private void startProcess(String line) throws IOException {
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Launcher.class.getName()));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Launcher.class.getName()));
         command.addAll(words(line));
-        processes.add(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(folder.resolve("gateway.log").toFile()).start());
+        processes.add(new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("gateway.log").toFile())
+                .start());
     }
 
     @Test
@@ -143,15 +150,25 @@ class ArbitrationIT {
             call.header(curl.group(2), curl.group(3));
         }
         if (curl.group(4) != null) {
-            call.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(curl.group(4).replace("REQUEST", request)));
+            call.header("Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString(curl.group(4).replace("REQUEST", request)));
         }
-        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        Awaitility.await(curl.group()).atMost(Duration.ofMinutes(1)).ignoreException(ConnectException.class).untilAsserted(() -> {
-            List<String> seen = new ArrayList<>();
-            try (Stream<String> lines = http.send(call.build(), HttpResponse.BodyHandlers.ofLines()).body()) {
-                assertTrue(lines.peek(seen::add).anyMatch(line -> line.matches(pattern(curl.group(5)))), seen::toString);
-            }
-            request = seen.get(0).startsWith("{\"request\":") ? seen.get(0).replaceAll("^.\"request\":|,\"state\".*", "") : request;
-        });
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        Awaitility.await(curl.group())
+                .atMost(Duration.ofMinutes(1))
+                .ignoreException(ConnectException.class)
+                .untilAsserted(() -> {
+                    List<String> seen = new ArrayList<>();
+                    try (Stream<String> lines = http.send(call.build(), HttpResponse.BodyHandlers.ofLines())
+                            .body()) {
+                        assertTrue(
+                                lines.peek(seen::add).anyMatch(line -> line.matches(pattern(curl.group(5)))),
+                                seen::toString);
+                    }
+                    request = seen.get(0).startsWith("{\"request\":")
+                            ? seen.get(0).replaceAll("^.\"request\":|,\"state\".*", "")
+                            : request;
+                });
     }
 }

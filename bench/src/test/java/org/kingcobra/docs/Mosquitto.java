@@ -39,7 +39,8 @@ final class Mosquitto implements AutoCloseable {
     }
 
     static void assumeInstalled() {
-        List<String> path = Splitter.on(File.pathSeparatorChar).splitToList(Objects.requireNonNull(System.getenv("PATH")));
+        List<String> path =
+                Splitter.on(File.pathSeparatorChar).splitToList(Objects.requireNonNull(System.getenv("PATH")));
         for (String program : List.of("mosquitto", "mosquitto_pub", "mosquitto_sub")) {
             assumeTrue(
                     path.stream().anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
@@ -49,11 +50,14 @@ final class Mosquitto implements AutoCloseable {
 
     private static Process launch(Path folder) throws IOException {
         Path log = folder.resolve("mosquitto.log");
-        Process started = new ProcessBuilder("mosquitto", "-c", folder.resolve("mosquitto.conf").toString())
+        Process started = new ProcessBuilder(
+                        "mosquitto", "-c", folder.resolve("mosquitto.conf").toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !started.isAlive() || Files.readString(log).contains(" running\n"));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> !started.isAlive() || Files.readString(log).contains(" running\n"));
         assertTrue(started.isAlive(), Files.readString(log));
         return started;
     }

@@ -104,7 +104,8 @@ public final class MqttBridgeIT {
 
     private Site embedded() {
         AtomicLong millis = new AtomicLong(1_800_000_000_000L);
-        ReplicaGroup group = Replicas.embedded(4, GroupOptions.DEFAULT.withManualClock(() -> 1_000 * millis.get()), FusionService.MOUNT);
+        ReplicaGroup group = Replicas.embedded(
+                4, GroupOptions.DEFAULT.withManualClock(() -> 1_000 * millis.get()), FusionService.MOUNT);
         closer.register(group::close);
         group.syncClocks();
         Consumer<Instant> reach = time -> {
@@ -121,11 +122,17 @@ public final class MqttBridgeIT {
     }
 
     private static void create(Site site, int tau, List<Sensor> sensors) {
-        site.client().call(new CreateChannel("lab", ChannelRules.periodic(new ChannelRules.Unit("Cel", 6), ROUNDS.period(), BigDecimal.TEN, tau, sensors).with(ROUNDS)));
+        site.client()
+                .call(new CreateChannel(
+                        "lab",
+                        ChannelRules.periodic(
+                                        new ChannelRules.Unit("Cel", 6), ROUNDS.period(), BigDecimal.TEN, tau, sensors)
+                                .with(ROUNDS)));
     }
 
     private MqttBridge bridge(Site site, String... options) throws UsageException {
-        MqttBridge bridge = CommandLine.populateCommand(new MqttOptions(), ObjectArrays.concat("--mqtt-channel=lab", options))
+        MqttBridge bridge = CommandLine.populateCommand(
+                        new MqttOptions(), ObjectArrays.concat("--mqtt-channel=lab", options))
                 .check(Map.of())
                 .orElseThrow()
                 .start(site.client(), site.clock(), log::add);
@@ -136,7 +143,8 @@ public final class MqttBridgeIT {
     /** Starts the bridge, and a subscriber that misses nothing. */
     private void connect(Site site, Mosquitto broker) throws IOException, UsageException {
         bridge(site, "--mqtt=mqtt://127.0.0.1:" + broker.port).started().join();
-        Process subscriber = new ProcessBuilder(Splitter.on(' ').splitToList("mosquitto_sub -h 127.0.0.1 -c -i test -q 1 -v -t kingcobra/# -p " + broker.port))
+        Process subscriber = new ProcessBuilder(Splitter.on(' ')
+                        .splitToList("mosquitto_sub -h 127.0.0.1 -c -i test -q 1 -v -t kingcobra/# -p " + broker.port))
                 .redirectOutput(folder.resolve("heard").toFile())
                 .start();
         closer.register(subscriber::destroyForcibly);
@@ -155,16 +163,24 @@ public final class MqttBridgeIT {
     }
 
     private void awaitCount(String fate, int count) {
-        await(() -> heard("counts").stream().anyMatch(counts -> counts.path(fate).asInt() == count));
+        await(() ->
+                heard("counts").stream().anyMatch(counts -> counts.path(fate).asInt() == count));
     }
 
     private static void await(Callable<Boolean> condition) {
-        Awaitility.await().pollInterval(Duration.ofMillis(50)).pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(2)).until(condition);
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(50))
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(2))
+                .until(condition);
     }
 
     private void shell(Mosquitto broker, String script) throws IOException {
         String publish = "mosquitto_pub() { command mosquitto_pub -h 127.0.0.1 -p " + broker.port + " -q 1 \"$@\"; }\n";
-        Process bash = new ProcessBuilder("bash", "-ec", publish + script).directory(folder.toFile()).redirectErrorStream(true).start();
+        Process bash = new ProcessBuilder("bash", "-ec", publish + script)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, bash.onExit().join().exitValue(), output);
     }
@@ -174,7 +190,8 @@ public final class MqttBridgeIT {
         Mosquitto broker = broker("allow_anonymous true");
         Site site = embedded();
         List<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/how-to/bridge-mqtt.md")).replace("hall", "lab"))
+                .matcher(Files.readString(Path.of("../docs/how-to/bridge-mqtt.md"))
+                        .replace("hall", "lab"))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
@@ -184,7 +201,10 @@ public final class MqttBridgeIT {
         connect(site, broker);
         shell(broker, "mosquitto_pub -t sensors/lab/roof -m 5; mosquitto_pub -t sensors/lab/door -m offline");
         Stream.of("RETAINED", "BAD_PAYLOAD", "NOT_THE_SENSORS_KEY").forEach(fate -> awaitCount(fate, 1));
-        shell(broker, "date() { echo 1800000000; }; group=" + site.client().groupId() + "\n" + blocks.get(1) + "mosquitto_pub -t sensors/lab/door -m 20.5");
+        shell(
+                broker,
+                "date() { echo 1800000000; }; group=" + site.client().groupId() + "\n" + blocks.get(1)
+                        + "mosquitto_pub -t sensors/lab/door -m 20.5");
         await(() -> !heard("fused").isEmpty());
         assertEquals("21", heard("fused").get(0).path("value").asText());
     }
@@ -197,12 +217,22 @@ public final class MqttBridgeIT {
         assertThrows(UsageException.class, () -> bridge(site, url));
         create(site, 0, List.of(new Sensor(BRIDGE.id(), "door")));
         assertThrows(CompletionException.class, bridge(site, url).started()::join);
-        shell(plain, "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out ca.pem -subj /CN=broker -addext subjectAltName=IP:127.0.0.1");
+        shell(
+                plain,
+                "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out ca.pem -subj /CN=broker -addext subjectAltName=IP:127.0.0.1");
         plain.stop();
-        int port = broker("allow_anonymous true", "certfile " + folder.resolve("ca.pem"), "keyfile " + folder.resolve("key.pem")).port;
+        int port = broker(
+                        "allow_anonymous true",
+                        "certfile " + folder.resolve("ca.pem"),
+                        "keyfile " + folder.resolve("key.pem"))
+                .port;
         String trusted = "--mqtt-ca=" + folder.resolve("ca.pem");
-        assertThrows(CompletionException.class, bridge(site, "--mqtt=mqtts://127.0.0.1:" + port).started()::join);
-        assertThrows(CompletionException.class, bridge(site, "--mqtt=mqtts://localhost:" + port, trusted).started()::join);
+        assertThrows(
+                CompletionException.class,
+                bridge(site, "--mqtt=mqtts://127.0.0.1:" + port).started()::join);
+        assertThrows(
+                CompletionException.class,
+                bridge(site, "--mqtt=mqtts://localhost:" + port, trusted).started()::join);
         bridge(site, "--mqtt=mqtts://127.0.0.1:" + port, trusted).started().join();
     }
 
@@ -220,24 +250,38 @@ public final class MqttBridgeIT {
         ProcessGroup group = new ProcessGroup(Fusion.class, Durability.DURABLE);
         closer.register(group::close);
         group.startAll();
-        replay(rounds, broker, new Site(
-                group.client(BRIDGE, ClientOptions.DEFAULT),
-                InstantSource.system(),
-                time -> await(() -> !Instant.now().isBefore(time)),
-                () -> IntStream.range(0, ProcessGroup.REPLICAS).forEach(group::kill),
-                group::startAll));
+        replay(
+                rounds,
+                broker,
+                new Site(
+                        group.client(BRIDGE, ClientOptions.DEFAULT),
+                        InstantSource.system(),
+                        time -> await(() -> !Instant.now().isBefore(time)),
+                        () -> IntStream.range(0, ProcessGroup.REPLICAS).forEach(group::kill),
+                        group::startAll));
     }
 
     /** The fields of each line, by round. */
     private static List<List<List<String>>> thermometers(String name) throws IOException {
         Path file = Path.of("../../shared/data", name);
         assumeTrue(Files.isRegularFile(file), "real data is not here: " + name);
-        return Lists.partition(Files.readAllLines(file).stream().skip(1).map(Splitter.on(',')::splitToList).toList(), 50);
+        return Lists.partition(
+                Files.readAllLines(file).stream()
+                        .skip(1)
+                        .map(Splitter.on(',')::splitToList)
+                        .toList(),
+                50);
     }
 
     /** The outage begins while the rounds of the first half are open. */
-    private void replay(List<List<List<String>>> rounds, Mosquitto broker, Site site) throws IOException, UsageException {
-        create(site, 12, rounds.get(0).stream().map(line -> new Sensor(BRIDGE.id(), line.get(1), /* bridged= */ true)).toList());
+    private void replay(List<List<List<String>>> rounds, Mosquitto broker, Site site)
+            throws IOException, UsageException {
+        create(
+                site,
+                12,
+                rounds.get(0).stream()
+                        .map(line -> new Sensor(BRIDGE.id(), line.get(1), /* bridged= */ true))
+                        .toList());
         connect(site, broker);
         List<String> arrived = new ArrayList<>(List.of("round,sensor,celsius"));
         publish(rounds.subList(0, rounds.size() / 2), broker, site, arrived);
@@ -253,20 +297,31 @@ public final class MqttBridgeIT {
         await(() -> heard("fused").size() == rounds.size());
 
         Path file = Files.write(folder.resolve("arrived.csv"), arrived);
-        CommandRun offline = CommandRun.of("fuse", "--local", "--input=" + file, "--tau=12", "--half-width=10", "--roster=fixed");
-        assertEquals(offline.lines().stream().skip(1).toList(), Lists.transform(heard("fused"), MqttBridgeIT::row), offline.err());
+        CommandRun offline =
+                CommandRun.of("fuse", "--local", "--input=" + file, "--tau=12", "--half-width=10", "--roster=fixed");
+        assertEquals(
+                offline.lines().stream().skip(1).toList(),
+                Lists.transform(heard("fused"), MqttBridgeIT::row),
+                offline.err());
         log.add(rounds.size() + " results of " + (arrived.size() - 1) + " readings equal those of fuse");
     }
 
     private static String row(JsonNode fused) {
-        return ROUNDS.roundAt(Instant.parse(fused.path("time").asText())) + "," + fused.path("outcome").asText()
-                + Stream.of("lo", "hi", "value").map(field -> "," + fused.path(field).decimalValue().setScale(6)).collect(Collectors.joining())
-                + "," + Streams.stream(fused.path("accused")).map(JsonNode::asText).collect(Collectors.joining(";"));
+        return ROUNDS.roundAt(Instant.parse(fused.path("time").asText())) + ","
+                + fused.path("outcome").asText()
+                + Stream.of("lo", "hi", "value")
+                        .map(field -> "," + fused.path(field).decimalValue().setScale(6))
+                        .collect(Collectors.joining())
+                + ","
+                + Streams.stream(fused.path("accused")).map(JsonNode::asText).collect(Collectors.joining(";"));
     }
 
     /** Loses one reading in twenty, and repeats another. */
     private void publish(List<List<List<String>>> rounds, Mosquitto broker, Site site, List<String> arrived) {
-        Mqtt3AsyncClient devices = Mqtt3Client.builder().serverHost("127.0.0.1").serverPort(broker.port).buildAsync();
+        Mqtt3AsyncClient devices = Mqtt3Client.builder()
+                .serverHost("127.0.0.1")
+                .serverPort(broker.port)
+                .buildAsync();
         devices.connect().join();
         SplittableRandom random = new SplittableRandom(arrived.size());
         for (List<List<String>> lines : rounds) {
@@ -279,7 +334,12 @@ public final class MqttBridgeIT {
                         ? "{\"value\":" + line.get(2) + ",\"time\":" + seconds + "}"
                         : "[{\"n\":\"t\",\"u\":\"Cel\",\"v\":" + line.get(2) + ",\"t\":" + seconds + "}]";
                 for (int copy = 0; copy < copies; copy++) {
-                    devices.publishWith().topic("sensors/lab/" + line.get(1)).payload(payload.getBytes(StandardCharsets.UTF_8)).qos(MqttQos.AT_LEAST_ONCE).send().join();
+                    devices.publishWith()
+                            .topic("sensors/lab/" + line.get(1))
+                            .payload(payload.getBytes(StandardCharsets.UTF_8))
+                            .qos(MqttQos.AT_LEAST_ONCE)
+                            .send()
+                            .join();
                 }
                 if (copies > 0) {
                     arrived.add(round + "," + line.get(1) + "," + line.get(2));

@@ -83,7 +83,8 @@ class SeveralMachinesIT {
         String client = "client --config group/group.yaml --as bob --receipt ";
         assertTrue(
                 expect(2, folder, client + "group/none/paid.cbor send 2 alice").contains("folder does not exist"));
-        assertTrue(expect(1, folder, client + "group/paid.cbor reply alice/00000001-000000000001-00000000001 goods").contains("no receipt was saved"));
+        assertTrue(expect(1, folder, client + "group/paid.cbor reply alice/00000001-000000000001-00000000001 goods")
+                .contains("no receipt was saved"));
         assertTrue(expect(0, folder, client + "group/paid.cbor send 2 alice").contains("sent=2 to=alice"));
         String report = expect(0, folder, "verify group/paid.cbor --config group/group.yaml");
         assertTrue(report.contains("bob paid alice 2.") && report.contains("voters of configuration 1"), report);

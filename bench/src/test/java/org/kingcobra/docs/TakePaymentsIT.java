@@ -1,29 +1,29 @@
 package org.kingcobra.docs;
 
-import org.kingcobra.bft.ReplicaServer;
-import org.kingcobra.cli.StandardServices;
-import org.kingcobra.cli.UsageException;
-import java.util.Map;
-import java.util.ArrayList;
-import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Mount;
-import java.util.List;
-import org.kingcobra.cli.CommandRun;
-import org.kingcobra.bft.GroupConfig;
-import org.junit.jupiter.api.AfterEach;
-import org.kingcobra.cli.FreeHosts;
-import java.nio.file.Path;
-import java.util.TreeMap;
-import java.io.IOException;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import java.io.File;
-import java.util.stream.IntStream;
-import org.kingcobra.bft.Replicas;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.FreeHosts;
+import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.UsageException;
 
 /** Follows the page on payments in a shell. Gateways, shop and customer are processes, and the four replicas run in this one. */
 class TakePaymentsIT {
@@ -61,12 +61,19 @@ class TakePaymentsIT {
     }
 
     private void startGroup(Path group) throws IOException, UsageException {
-        assertEquals(0, CommandRun.of("init", "--dir=" + group, "--hosts=" + FreeHosts.four()).status());
+        assertEquals(
+                0,
+                CommandRun.of("init", "--dir=" + group, "--hosts=" + FreeHosts.four())
+                        .status());
         Path file = group.resolve(GroupConfig.FILE_NAME);
         GroupConfig config = GroupConfig.load(file);
         Mount[] mounts = StandardServices.mounts(config.services()).toArray(Mount[]::new);
         IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts)));
-        assertEquals(0, CommandRun.of("status", "--config=" + file, "--wait=120").status());
-        assertEquals(0, CommandRun.of("client", "--config=" + file, "--as=authority", "mint", "100000", "alice", "5000").status());
+        assertEquals(
+                0, CommandRun.of("status", "--config=" + file, "--wait=120").status());
+        assertEquals(
+                0,
+                CommandRun.of("client", "--config=" + file, "--as=authority", "mint", "100000", "alice", "5000")
+                        .status());
     }
 }

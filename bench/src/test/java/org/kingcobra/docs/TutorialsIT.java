@@ -78,7 +78,12 @@ class TutorialsIT {
     @Test
     void tenLinesLeadFromMqttToAFusedValueAndAFaultySensor(@TempDir Path home) throws IOException {
         String page = Files.readString(ROOT.resolve("docs/tutorial/sensors.md"));
-        assertTrue(Pattern.compile("(?s)```sh\n(.*?)```").matcher(page).results().flatMap(block -> block.group(1).lines()).count() <= 10);
+        assertTrue(Pattern.compile("(?s)```sh\n(.*?)```")
+                        .matcher(page)
+                        .results()
+                        .flatMap(block -> block.group(1).lines())
+                        .count()
+                <= 10);
         Mosquitto.assumeInstalled();
         follow(List.of("sensors"), home, () -> {});
     }

@@ -1,8 +1,5 @@
 package org.kingcobra.workload;
 
-import org.kingcobra.mac.Money;
-import org.kingcobra.mac.LedgerQueries;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
@@ -27,7 +24,9 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.ReplicaState;
@@ -141,7 +140,10 @@ class MoneyInvariantsTest {
         order(ALICE, RequestedOperation.of(new Money.Pay(BOB, 18, "too dear")));
         order(ALICE, RequestedOperation.of(new LedgerQueries.StatementOf(ALICE.id(), 0)));
         assertEquals(List.of(), found());
-        order(ALICE, RequestedOperation.of(new Money.Pay(BOB, 4, "tea")), RequestedOperation.of(new Money.Pay(BOB, 3, "tea")));
+        order(
+                ALICE,
+                RequestedOperation.of(new Money.Pay(BOB, 4, "tea")),
+                RequestedOperation.of(new Money.Pay(BOB, 3, "tea")));
         assertEquals(List.of("I5"), found());
     }
 }

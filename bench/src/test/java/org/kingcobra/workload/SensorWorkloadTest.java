@@ -94,7 +94,8 @@ class SensorWorkloadTest {
     void fusedIntervalsContainTheTruthAndFaultySensorsAreConvicted() {
         measure();
         assertEquals(List.of(), found(HONEST));
-        List<ClosedRound> rounds = harness.events().stream().filter(event -> event.topic().equals(FusionService.topic("room")))
+        List<ClosedRound> rounds = harness.events().stream()
+                .filter(event -> event.topic().equals(FusionService.topic("room")))
                 .map(event -> RecordCodec.of(ClosedRound.class)
                         .tryDecode(event.payload())
                         .orElseThrow())

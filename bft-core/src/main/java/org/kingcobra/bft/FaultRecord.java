@@ -36,7 +36,14 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
      * @param isConvicted whether its key has a conviction that was not lifted
      * @param isSkipped whether the rotation of leaders leaves it out. At most f voters are skipped
      */
-    public record Entry(int id, ClientId key, String party, Role role, boolean isConvicted, boolean isSkipped, Availability availability) {}
+    public record Entry(
+            int id,
+            ClientId key,
+            String party,
+            Role role,
+            boolean isConvicted,
+            boolean isSkipped,
+            Availability availability) {}
 
     /**
      * How often the group has heard from a replica. This is statistics, and convicts nobody: a broken link looks like a

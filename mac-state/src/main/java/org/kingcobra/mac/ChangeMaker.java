@@ -1,20 +1,20 @@
 package org.kingcobra.mac;
 
 import static org.kingcobra.bft.model.Invariants.check;
-import java.math.RoundingMode;
-import org.kingcobra.bft.RefusedException;
-import java.util.ArrayList;
-import org.kingcobra.mac.internal.ledger.SpareCoins;
-import java.util.Collection;
-import org.kingcobra.mac.ledger.Hop;
-import com.google.common.math.LongMath;
-import java.util.List;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.internal.ledger.HopHistory;
-import org.kingcobra.mac.internal.ledger.Coins;
 
+import com.google.common.math.LongMath;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.mac.internal.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.internal.ledger.SpareCoins;
+import org.kingcobra.mac.ledger.Hop;
+import org.kingcobra.mac.ledger.HopKind;
 
 /**
  * Exchanges a holder's coins for others of the same value: it breaks one, or merges many. No balance and no total changes. The new
@@ -118,7 +118,8 @@ final class ChangeMaker {
         for (int i = 0; i < old.size(); i++) {
             int coin = old.get(i).intValue();
             check(state.coins.holder(coin) == holder, "coin %s is not with participant %s", coin, holder);
-            movedValue = LongMath.saturatedAdd(movedValue, state.value(coin) * state.movesSoFar(state.coins.newest(coin)));
+            movedValue =
+                    LongMath.saturatedAdd(movedValue, state.value(coin) * state.movesSoFar(state.coins.newest(coin)));
             state.move(coin, holder, stamp, i, HopKind.EXCHANGED);
             state.coins.handIn(coin);
             if (state.position(coin) < Hop.POSITION_MAX / 2) { // Nobody gets change that soon wears out.
@@ -153,7 +154,8 @@ final class ChangeMaker {
         state.work.spend(values.length + (long) COIN_STEPS * coins.size());
         List<List<Long>> lists = new ArrayList<>();
         state.configuration.denominations().forEach(value -> lists.add(new ArrayList<>()));
-        coins.forEach(coin -> lists.get(state.coins.denomination(coin.intValue())).add(coin));
+        coins.forEach(
+                coin -> lists.get(state.coins.denomination(coin.intValue())).add(coin));
         return lists;
     }
 
@@ -171,6 +173,8 @@ final class ChangeMaker {
     }
 
     private long sum(List<Integer> denominations) {
-        return denominations.stream().mapToLong(denomination -> values[denomination]).sum();
+        return denominations.stream()
+                .mapToLong(denomination -> values[denomination])
+                .sum();
     }
 }

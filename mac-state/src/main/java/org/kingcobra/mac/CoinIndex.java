@@ -1,17 +1,16 @@
 package org.kingcobra.mac;
 
-import java.util.function.LongPredicate;
-import java.util.Set;
-import java.util.List;
-import org.kingcobra.bft.service.ServiceMap;
-import java.util.Comparator;
-import org.kingcobra.bft.service.Definition;
 import java.util.Collection;
-import org.kingcobra.bft.RefusedException;
-import org.kingcobra.mac.ledger.Hop;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
-
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.ledger.Hop;
 
 /**
  * Finds a holder's coins for an amount. It lists the coins that each holder got by payments and as change, and merges them when they
@@ -82,7 +81,8 @@ final class CoinIndex {
         long balance = search.holder == 0 ? 0 : state.participants.balance(search.holder);
         if (balance < search.amount) {
             throw new RefusedException(
-                    LedgerStatus.INSUFFICIENT_FUNDS, "expected free coins worth " + search.amount + ", found " + balance);
+                    LedgerStatus.INSUFFICIENT_FUNDS,
+                    "expected free coins worth " + search.amount + ", found " + balance);
         }
         ListedCoins listed = listed(search.holder);
         int stride = search.run(listed, coin -> true);
@@ -132,7 +132,9 @@ final class CoinIndex {
     }
 
     private boolean isUsable(int holder, int coin) {
-        return state.coins.holder(coin) == holder && state.coins.isFree(coin) && state.position(coin) < Hop.POSITION_MAX;
+        return state.coins.holder(coin) == holder
+                && state.coins.isFree(coin)
+                && state.position(coin) < Hop.POSITION_MAX;
     }
 
     private Collection<Long> mergedIfMany(Set<Long> coins, Stamp stamp) {
@@ -185,7 +187,9 @@ final class CoinIndex {
             int to = Math.min(state.coins.count() + 1, from + STRIDE_COINS);
             int before = found.size();
             int own = 0;
-            for (int coin = state.coins.find(holder, from, to); coin < to; coin = state.coins.find(holder, coin + 1, to)) {
+            for (int coin = state.coins.find(holder, from, to);
+                    coin < to;
+                    coin = state.coins.find(holder, coin + 1, to)) {
                 offer(coin, isWanted);
                 own++;
             }

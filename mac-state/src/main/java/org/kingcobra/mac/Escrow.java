@@ -15,7 +15,14 @@ import org.kingcobra.mac.ledger.HopKind;
  * @param deposit further coins that are locked meanwhile, and always return to the payer
  * @param isManaged whether only the service that opened it by {@link Money.Hold} may close it before its deadline
  */
-record Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros, List<Long> deposit, boolean isManaged, String reference) {
+record Escrow(
+        int payer,
+        ClientId payee,
+        List<Long> coins,
+        long deadlineMicros,
+        List<Long> deposit,
+        boolean isManaged,
+        String reference) {
     Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros) {
         this(payer, payee, coins, deadlineMicros, List.of(), /* isManaged= */ false, "");
     }

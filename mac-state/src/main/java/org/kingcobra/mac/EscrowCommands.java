@@ -1,17 +1,17 @@
 package org.kingcobra.mac;
 
-import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import java.util.TreeSet;
-
 import static org.kingcobra.mac.LedgerState.stamp;
+
 import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
@@ -160,7 +160,12 @@ final class EscrowCommands {
             return LedgerStatus.LEDGER_FULL;
         }
         Stamp stamp = stamp(call);
-        book.add(escrow.payer(), escrows.release(id, escrow, stamp), escrow.coins().size(), escrow.reference(), call);
+        book.add(
+                escrow.payer(),
+                escrows.release(id, escrow, stamp),
+                escrow.coins().size(),
+                escrow.reference(),
+                call);
         if (escrow.isManaged()) {
             index.receive(state.participants.number(escrow.payee()), escrow.coins(), stamp);
         }

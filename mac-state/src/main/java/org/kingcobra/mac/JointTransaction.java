@@ -88,7 +88,11 @@ public final class JointTransaction {
      * @param deadlineMicros agreed time at which the signer's consent ends; new receipts must not expire before it
      */
     public record Part(
-            ClientId signer, String reference, long deadlineMicros, List<CoinPayment> payments, List<Delivery> deliveries) {
+            ClientId signer,
+            String reference,
+            long deadlineMicros,
+            List<CoinPayment> payments,
+            List<Delivery> deliveries) {
         /**
          * Checks the values.
          *

@@ -125,13 +125,14 @@ public final class Ledger implements Service, StakeRegistry {
         service.command(Money.Burn.class, balancing(payments::burn));
         service.command(Money.Hold.class, balancing(payments::hold));
         service.command(Money.HoldCoins.class, balancing(payments::hold));
-        service.command(Redeem.class, balancing(new SlipCommands(state, rule, escrows, book, Ed25519.fastest())::redeem));
+        service.command(
+                Redeem.class, balancing(new SlipCommands(state, rule, escrows, book, Ed25519.fastest())::redeem));
         service.command(Commit.class, balancing(transactionCommands::commit));
         service.command(ProveTrail.class, queries::proveTrail);
-        defineQueries( book, receipts);
+        defineQueries(book, receipts);
     }
 
-    private void defineQueries( PaymentBook book, ReceiptBook receipts) {
+    private void defineQueries(PaymentBook book, ReceiptBook receipts) {
         service.query(LedgerQueries.StatementOf.class, book::statement);
         service.query(LedgerQueries.PaymentOf.class, book::find);
         service.query(LedgerQueries.RecentPayments.class, book::recent);

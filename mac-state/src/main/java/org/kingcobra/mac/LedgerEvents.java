@@ -1,8 +1,7 @@
 package org.kingcobra.mac;
 
-import java.util.HexFormat;
-
 import com.google.protobuf.ByteString;
+import java.util.HexFormat;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 

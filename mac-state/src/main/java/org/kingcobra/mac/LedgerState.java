@@ -1,13 +1,12 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.bft.service.Invocation;
-
 import com.google.common.math.LongMath;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.ReplicatedCell;

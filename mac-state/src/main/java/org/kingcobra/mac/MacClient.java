@@ -1,8 +1,5 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.bft.events.EventFollower;
-import org.kingcobra.bft.idempotency.RequestIds;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
@@ -19,6 +16,8 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.LedgerCommands.Commit;

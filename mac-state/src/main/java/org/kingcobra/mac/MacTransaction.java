@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
-import org.kingcobra.mac.JointTransaction.CoinPayment;
 
 /**
  * One party's side of a transaction: what it gives, and what it expects in return. It is not thread-safe.

@@ -1,10 +1,9 @@
 package org.kingcobra.mac;
 
-import java.util.Optional;
-
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;

@@ -1,11 +1,12 @@
 package org.kingcobra.mac;
 
-import java.time.Instant;
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.base.Utf8;
+import java.time.Instant;
+import java.util.Optional;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
-import java.util.Optional;
-import static com.google.common.base.Preconditions.checkArgument;
 
 /**
  * Money that went from one key to another, as the statements of both show it.

@@ -1,20 +1,19 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.bft.Answer.Done;
+import com.google.common.math.LongMath;
 import java.math.RoundingMode;
 import java.util.List;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.state.LongColumn;
-import org.kingcobra.bft.Requester;
 import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.service.Invocation;
-import com.google.common.math.LongMath;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.ReplicatedCell;
-
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
@@ -86,7 +85,8 @@ final class PaymentBook {
     /** Records the payment that the newest hops have made, after the balances have changed. */
     Payment add(int payer, long amount, int coins, String reference, Invocation call) {
         long newest = state.hops.size();
-        return add(new Movement(payer, state.hops.receiver(newest), newest - coins + 1, coins), amount, reference, call);
+        return add(
+                new Movement(payer, state.hops.receiver(newest), newest - coins + 1, coins), amount, reference, call);
     }
 
     /** Records the coins that the next hops will issue. A large mint uses up its work, so it cannot record them afterwards. */
@@ -149,7 +149,8 @@ final class PaymentBook {
 
     /** The cost of digesting the book and its events after a change: the buffers of the maps, and the list of their pages. */
     long digestSteps() {
-        return (long) BUFFERED_STEPS * Math.min(payments.size(), BUFFERED_PAYMENTS) + payments.size() / PAYMENTS_PER_STEP;
+        return (long) BUFFERED_STEPS * Math.min(payments.size(), BUFFERED_PAYMENTS)
+                + payments.size() / PAYMENTS_PER_STEP;
     }
 
     Payment find(PaymentOf query, Requester reader) {

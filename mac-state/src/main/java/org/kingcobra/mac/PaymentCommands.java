@@ -1,18 +1,15 @@
 package org.kingcobra.mac;
 
-import java.util.Optional;
-
 import static org.kingcobra.mac.LedgerState.stamp;
+
 import com.google.common.math.LongMath;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
-import org.kingcobra.mac.ledger.HopKind;
 
 /** Handles the payments and holds of {@link Money}. */
 final class PaymentCommands {
@@ -22,7 +19,8 @@ final class PaymentCommands {
     private final ChangeMaker change;
     private final Reaper reaper;
 
-    PaymentCommands(LedgerState state, EscrowCommands escrowCommands, CoinIndex index, ChangeMaker change, Reaper reaper) {
+    PaymentCommands(
+            LedgerState state, EscrowCommands escrowCommands, CoinIndex index, ChangeMaker change, Reaper reaper) {
         this.state = state;
         this.escrowCommands = escrowCommands;
         this.index = index;
@@ -45,7 +43,9 @@ final class PaymentCommands {
 
     long pay(Money.PayCoins pay, Invocation call) {
         requireService(call);
-        return escrowCommands.pay(payer(call), pay.payee(), EscrowCommands.serials(pay.coins()), "", call).amount();
+        return escrowCommands
+                .pay(payer(call), pay.payee(), EscrowCommands.serials(pay.coins()), "", call)
+                .amount();
     }
 
     Payment payFor(Money.PayFor order, Invocation call) {
@@ -56,14 +56,20 @@ final class PaymentCommands {
     Money.Held holdFor(Money.HoldFor order, Invocation call) {
         requireService(call);
         int payer = state.participants.number(order.payer());
-        return hold(payer, order.hold(), choose(payer, order.hold().payee(), order.hold().amount(), call), call);
+        return hold(
+                payer,
+                order.hold(),
+                choose(payer, order.hold().payee(), order.hold().amount(), call),
+                call);
     }
 
     long payOut(Money.Payout payout, Invocation call) {
         int account = account(call);
         boolean toNewcomer = state.participants.number(payout.payee()) == 0;
         List<Long> coins = index.instalment(account, payout.amount(), toNewcomer, stamp(call));
-        return escrowCommands.pay(account, payout.payee(), coins, payout.reference(), call).amount();
+        return escrowCommands
+                .pay(account, payout.payee(), coins, payout.reference(), call)
+                .amount();
     }
 
     Payment releasePart(Money.ReleasePart part, Invocation call) {
@@ -92,13 +98,18 @@ final class PaymentCommands {
 
     Money.Held hold(Money.HoldCoins hold, Invocation call) {
         requireService(call);
-        return hold(payer(call), new Money.Hold(hold.payee(), 0, hold.timeout()), EscrowCommands.serials(hold.coins()), call);
+        return hold(
+                payer(call),
+                new Money.Hold(hold.payee(), 0, hold.timeout()),
+                EscrowCommands.serials(hold.coins()),
+                call);
     }
 
     private Money.Held hold(int payer, Money.Hold terms, List<Long> coins, Invocation call) {
         long deadlineMicros = LongMath.saturatedAdd(call.nowMicros(), TimeUnit.MICROSECONDS.convert(terms.timeout()));
         call.require(deadlineMicros > call.nowMicros(), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
-        EscrowId id = new EscrowId(call.caller().orElseThrow(), terms.name().orElseGet(() -> Codec.LONG.encode(call.nextId())));
+        EscrowId id = new EscrowId(
+                call.caller().orElseThrow(), terms.name().orElseGet(() -> Codec.LONG.encode(call.nextId())));
         Escrow escrow = new Escrow(
                 payer, terms.payee(), coins, deadlineMicros, List.of(), /* isManaged= */ true, terms.reference());
         escrowCommands.require(escrowCommands.hold(id, escrow), escrow);

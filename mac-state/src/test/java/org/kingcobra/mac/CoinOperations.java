@@ -1,11 +1,8 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.bft.Query;
-import org.kingcobra.mac.ledger.HopKind;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -17,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
@@ -32,6 +30,7 @@ import org.kingcobra.mac.LedgerModel.Condition;
 import org.kingcobra.mac.LedgerModel.Promise;
 import org.kingcobra.mac.Step.Kind;
 import org.kingcobra.mac.Step.Slip;
+import org.kingcobra.mac.ledger.HopKind;
 import org.opentest4j.AssertionFailedError;
 
 /** Runs random steps on a ledger and on the model, and compares every answer and every coin touched. */
@@ -260,14 +259,17 @@ final class CoinOperations {
         LedgerStatus ifCovered =
                 amount <= model.movable(payer, step.receiver()) ? LedgerStatus.DONE : LedgerStatus.AMOUNT_NOT_PAYABLE;
         LedgerStatus expected = amount <= model.balance(payer) ? ifCovered : LedgerStatus.INSUFFICIENT_FUNDS;
-        long[] balances = IntStream.range(0, Step.PARTICIPANTS).mapToLong(model::balance).toArray();
+        long[] balances =
+                IntStream.range(0, Step.PARTICIPANTS).mapToLong(model::balance).toArray();
         Money.Pay pay = new Money.Pay(PEOPLE.get(step.receiver()), amount);
         if (!expected.isDone()) {
             answered(expected, execute(PEOPLE.get(payer), pay));
             return;
         }
         long hopsBefore = ask(new LedgerQueries.HopCount()).hops();
-        answered(expected, amount % 2 == 0 ? ledger.executeAsService(PEOPLE.get(payer), pay) : execute(PEOPLE.get(payer), pay));
+        answered(
+                expected,
+                amount % 2 == 0 ? ledger.executeAsService(PEOPLE.get(payer), pay) : execute(PEOPLE.get(payer), pay));
         balances[payer] -= amount;
         balances[step.receiver()] += amount;
         if (step.joined()) {
@@ -275,7 +277,9 @@ final class CoinOperations {
         }
         int count = (int) (ask(new LedgerQueries.HopCount()).hops() - hopsBefore);
         follow(ask(new LedgerQueries.HopsAfter(hopsBefore, count)), payer);
-        assertArrayEquals(balances, IntStream.range(0, Step.PARTICIPANTS).mapToLong(model::balance).toArray());
+        assertArrayEquals(
+                balances,
+                IntStream.range(0, Step.PARTICIPANTS).mapToLong(model::balance).toArray());
     }
 
     private <R> R ask(Query<R> query) {
@@ -290,7 +294,8 @@ final class CoinOperations {
         for (LedgerQueries.HopRow hop : page.hops()) {
             int receiver = PEOPLE.indexOf(page.receivers().get(hop.receiver()));
             if (hop.position() == 0) {
-                assertTrue(model.coins.stream().noneMatch(coin -> coin.condition == Condition.EXCHANGED && coin.value == hop.value()));
+                assertTrue(model.coins.stream()
+                        .noneMatch(coin -> coin.condition == Condition.EXCHANGED && coin.value == hop.value()));
                 model.issue(hop.value(), receiver);
             }
             Coin coin = model.coin(hop.serial());
@@ -341,7 +346,8 @@ final class CoinOperations {
     }
 
     private void compareCoin(int serial) {
-        Optional<Integer> holder = serial <= model.coins.size() && List.of(Condition.FREE, Condition.ESCROWED).contains(model.coin(serial).condition)
+        Optional<Integer> holder = serial <= model.coins.size()
+                        && List.of(Condition.FREE, Condition.ESCROWED).contains(model.coin(serial).condition)
                 ? Optional.of(model.coin(serial).holder())
                 : Optional.empty();
         assertEquals(holder.map(PEOPLE::get), ledger.ledger.owner(new CoinId(serial)), () -> "owner of coin " + serial);

@@ -53,7 +53,8 @@ final class Listener {
             if (!command.payload().isEmpty()) {
                 return context.call(command.payload());
             }
-            String answer = next.on(context.service(Ledger.class), command, context).toString();
+            String answer =
+                    next.on(context.service(Ledger.class), command, context).toString();
             return answer.equals("refuse") ? Reply.refused(LedgerStatus.ESCROW_UNKNOWN) : Reply.done(answer);
         }
 

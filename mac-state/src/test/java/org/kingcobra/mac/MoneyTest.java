@@ -1,7 +1,5 @@
 package org.kingcobra.mac;
 
-import com.google.protobuf.ByteString;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +9,7 @@ import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.spend;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,9 +86,10 @@ class MoneyTest {
     @Test
     void anAmountIsPaidExactlyWithChange() {
         Payment payment = viaShop(BOB, new Money.Pay(CAROL.id(), 37));
-        List<CoinId> paid = cast.answer(BOB, new LedgerQueries.HopsAfter(payment.firstHop() - 1, payment.coins())).hops().stream()
-                .map(hop -> new CoinId(hop.serial()))
-                .toList();
+        List<CoinId> paid =
+                cast.answer(BOB, new LedgerQueries.HopsAfter(payment.firstHop() - 1, payment.coins())).hops().stream()
+                        .map(hop -> new CoinId(hop.serial()))
+                        .toList();
         assertEquals(List.of(20L, 63L, 37L), balances());
         assertEquals(37, paid.stream().mapToLong(cast.ledger()::value).sum());
         assertEquals(
@@ -188,9 +188,12 @@ class MoneyTest {
     @Test
     void anEscrowIsReleasedInPartsWithChangeAndItsReference() {
         ByteString name = ByteString.copyFromUtf8("order 7");
-        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 100, MINUTE, "tea", Optional.of(name))).escrow();
+        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 100, MINUTE, "tea", Optional.of(name)))
+                .escrow();
         assertEquals(name, escrow.name());
-        refused(LedgerStatus.ONLY_FOR_SERVICES, () -> cast.harness.client(BOB).call(new Money.ReleasePart(escrow, BOB.id(), 1)));
+        refused(
+                LedgerStatus.ONLY_FOR_SERVICES,
+                () -> cast.harness.client(BOB).call(new Money.ReleasePart(escrow, BOB.id(), 1)));
         viaShop(CAROL, new Money.ReleasePart(escrow, ALICE.id(), 37));
         assertEquals(List.of(57L, 0L, 0L), balances());
         refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> viaShop(CAROL, new Money.ReleasePart(escrow, ALICE.id(), 64)));
@@ -199,7 +202,8 @@ class MoneyTest {
         assertEquals(
                 List.of("37 tea leaves 63", "63 tea leaves 0"),
                 cast.answer(BOB, new LedgerQueries.StatementOf(BOB.id(), 2)).lines().stream()
-                        .map(line -> line.payment().amount() + " " + line.payment().reference().orElseThrow() + " leaves " + line.balance())
+                        .map(line -> line.payment().amount() + " "
+                                + line.payment().reference().orElseThrow() + " leaves " + line.balance())
                         .toList());
     }
 }

@@ -1,36 +1,34 @@
 package org.kingcobra.mac;
 
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Query;
-import org.kingcobra.bft.testing.ServiceHarness;
-import java.time.Duration;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.idempotency.IdempotencyStatus;
-import java.util.List;
-import java.util.Optional;
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.RefusedException;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.events.EventFollower;
-import java.util.stream.IntStream;
-import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.Request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.spend;
 
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyStatus;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
@@ -38,13 +36,15 @@ import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.Money.Pay;
+import org.kingcobra.mac.ledger.HopKind;
 
 /** A client's own payments by amount, and its statement. */
 class PaymentTest {
     private static final LedgerConfiguration USUAL = LedgerConfiguration.usual(MINT.id(), 1L << 40);
     private static final long COMMAND_STEPS = 1 << 21;
 
-    private final Cast cast = new Cast(ServiceHarness.with(Ledger.mount(USUAL), IdempotencyService.mount(Duration.ofDays(1), 16_000)));
+    private final Cast cast =
+            new Cast(ServiceHarness.with(Ledger.mount(USUAL), IdempotencyService.mount(Duration.ofDays(1), 16_000)));
     private final PureLedger pure = new PureLedger(USUAL, TransferRule::new);
 
     private <R> R run(Identity sender, Request<R> request) {
@@ -57,12 +57,19 @@ class PaymentTest {
         cast.done(MINT, new Mint(100, 1, ALICE.id()));
         Payment paid = cast.answer(ALICE, new Pay(BOB.id(), 30, "invoice 17"));
         assertEquals(new Payment(2, paid.time(), ALICE.id(), BOB.id(), 30, Optional.of("invoice 17"), 7, 2), paid);
-        assertEquals(new Supply(USUAL.supplyCap(), 100, 100, 0, 0, 0), cast.ledger().supply());
-        assertEquals(new Statement(List.of(new StatementLine(2, paid, 70)), 2, 70), cast.answer(ALICE, new StatementOf(ALICE.id(), 1)));
-        assertEquals(new Statement(List.of(new StatementLine(1, paid, 30)), 1, 30), cast.answer(BOB, new StatementOf(BOB.id(), 0)));
+        assertEquals(
+                new Supply(USUAL.supplyCap(), 100, 100, 0, 0, 0), cast.ledger().supply());
+        assertEquals(
+                new Statement(List.of(new StatementLine(2, paid, 70)), 2, 70),
+                cast.answer(ALICE, new StatementOf(ALICE.id(), 1)));
+        assertEquals(
+                new Statement(List.of(new StatementLine(1, paid, 30)), 1, 30),
+                cast.answer(BOB, new StatementOf(BOB.id(), 0)));
         assertEquals(new Statement(List.of(), 0, 0), cast.answer(MINT, new StatementOf(MINT.id(), 0)));
         assertEquals(List.of(paid), cast.answer(BOB, new RecentPayments(Optional.of(BOB.id()), 0)));
-        assertEquals(100, cast.answer(BOB, new RecentPayments(Optional.empty(), 2)).get(0).amount());
+        assertEquals(
+                100,
+                cast.answer(BOB, new RecentPayments(Optional.empty(), 2)).get(0).amount());
         cast.refused(LedgerStatus.AMOUNT_NOT_POSITIVE, ALICE, new Pay(BOB.id(), 0));
         cast.refused(LedgerStatus.INSUFFICIENT_FUNDS, ALICE, new Pay(BOB.id(), Long.MAX_VALUE));
         cast.refused(LedgerStatus.PAYMENT_UNKNOWN, ALICE, new LedgerQueries.PaymentOf(3));
@@ -74,19 +81,26 @@ class PaymentTest {
     void aStrangerReadsNoReferenceAndThePayeeResumesItsEvents() throws InterruptedException {
         cast.done(MINT, new Mint(100, 1, ALICE.id()));
         cast.done(ALICE, new Pay(BOB.id(), 1, "secret"));
-        for (Query<?> query : List.<Query<?>>of(new StatementOf(BOB.id(), 0), new LedgerQueries.PaymentOf(2), new RecentPayments(Optional.empty(), 0))) {
+        for (Query<?> query : List.<Query<?>>of(
+                new StatementOf(BOB.id(), 0),
+                new LedgerQueries.PaymentOf(2),
+                new RecentPayments(Optional.empty(), 0))) {
             assertTrue(cast.answer(BOB, query).toString().contains("secret"));
             assertFalse(cast.answer(CAROL, query).toString().contains("secret"));
         }
         MacClient bob = new MacClient(cast.harness.client(BOB));
         try (EventFollower<Received> first = bob.received();
                 EventFollower<Received> restarted = bob.received();
-                EventFollower<Received> stranger =
-                        EventFollower.of(cast.harness.client(CAROL), Ledger.NAME, Received.subject(BOB.id()), Received.class)) {
+                EventFollower<Received> stranger = EventFollower.of(
+                        cast.harness.client(CAROL), Ledger.NAME, Received.subject(BOB.id()), Received.class)) {
             first.seekToOldest();
             restarted.seek(first.next().position());
             Payment missed = cast.answer(ALICE, new Pay(BOB.id(), 2));
-            assertEquals(List.of(missed), restarted.next().events().stream().map(event -> event.value().payment()).toList());
+            assertEquals(
+                    List.of(missed),
+                    restarted.next().events().stream()
+                            .map(event -> event.value().payment())
+                            .toList());
             assertTrue(assertThrows(RefusedException.class, stranger::next).is(CoreStatus.NOT_A_READER));
         }
     }
@@ -105,14 +119,20 @@ class PaymentTest {
     }
 
     private Answer<Payment> payOnce(Identity payer) {
-        return new MacClient(cast.harness.client(payer)).payOnce("rent", BOB.id(), 30, "").join();
+        return new MacClient(cast.harness.client(payer))
+                .payOnce("rent", BOB.id(), 30, "")
+                .join();
     }
 
     @Test
     void aCoinThatComesBackAsChangeKeepsItsTrailAndNoOldSpend() {
         CoinId coin = cast.answer(MINT, new Mint(2, 1, ALICE.id())).first();
         cast.done(ALICE, new Pay(ALICE.id(), 1));
-        assertEquals(LedgerQueries.CoinCondition.EXCHANGED, cast.answer(BOB, new LedgerQueries.HoldersOf(List.of(coin))).get(0).condition());
+        assertEquals(
+                LedgerQueries.CoinCondition.EXCHANGED,
+                cast.answer(BOB, new LedgerQueries.HoldersOf(List.of(coin)))
+                        .get(0)
+                        .condition());
         assertEquals(1, cast.answer(ALICE, new LedgerCommands.MergeCoins()));
         cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, LedgerCommands.transfer(List.of(spend(1, 0, BOB))));
         cast.done(ALICE, new Pay(BOB.id(), 2));
@@ -161,7 +181,10 @@ class PaymentTest {
         assertTrue(COMMAND_STEPS - pure.journal.work().stepsLeft() < 10_000, "a scan alone takes 31,250 steps");
 
         Pay large = new Pay(CAROL.id(), 10_000);
-        assertTrue(assertThrows(RefusedException.class, () -> run(BOB, large)).reply().text().contains("MergeCoins"));
+        assertTrue(assertThrows(RefusedException.class, () -> run(BOB, large))
+                .reply()
+                .text()
+                .contains("MergeCoins"));
         assertTrue(run(BOB, new LedgerCommands.MergeCoins()) > 4_000);
         assertTrue(run(BOB, new LedgerCommands.MergeCoins()) > 4_000);
         assertEquals(10_000, run(BOB, large).amount());
@@ -175,7 +198,9 @@ class PaymentTest {
         IntStream.range(0, 99).forEach(i -> run(ALICE, new Pay(BOB.id(), 1)));
         assertEquals(
                 List.of(1L, 93L, 94L, 95L, 96L, 97L, 98L, 99L, 100L),
-                run(BOB, new StatementOf(BOB.id(), 0)).lines().stream().map(StatementLine::line).toList());
+                run(BOB, new StatementOf(BOB.id(), 0)).lines().stream()
+                        .map(StatementLine::line)
+                        .toList());
         assertEquals(10, run(ALICE, new StatementOf(ALICE.id(), 0)).lines().size());
     }
 }

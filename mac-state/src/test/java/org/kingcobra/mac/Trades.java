@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
-import org.kingcobra.mac.JointTransaction.CoinPayment;
 
 /** Joint transactions as a cheat may build them, without the checks of {@link MacTransaction}. */
 final class Trades {

@@ -1,9 +1,5 @@
 package org.kingcobra.court.client;
 
-import org.kingcobra.request.MarketCommands;
-import org.kingcobra.court.CourtCommands;
-import org.kingcobra.bft.Standing;
-
 import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;

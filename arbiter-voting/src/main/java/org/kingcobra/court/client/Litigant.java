@@ -1,8 +1,8 @@
 package org.kingcobra.court.client;
 
-import com.google.common.collect.EvictingQueue;
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.EvictingQueue;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -99,11 +99,14 @@ public final class Litigant {
                 matter -> matter.accused().equals(client.id()) && matter.type().equals(Optional.of(type));
         Precedents precedents = new Precedents(policy);
         Client.Subscription verdicts = client.on(Verdict.class, verdict -> {
-            if (verdict.ground() instanceof Verdict.Decision decision && decision.outcome() == Verdict.Outcome.UPHELD && isOwn.test(decision.matter())) {
+            if (verdict.ground() instanceof Verdict.Decision decision
+                    && decision.outcome() == Verdict.Outcome.UPHELD
+                    && isOwn.test(decision.matter())) {
                 precedents.add(decision.matter());
             }
         });
-        Client.Subscription running = new Litigant(client, new Digest(Identities.nonce()), precedents, isOwn).turns.start(new Poller(pollTimer));
+        Client.Subscription running = new Litigant(client, new Digest(Identities.nonce()), precedents, isOwn)
+                .turns.start(new Poller(pollTimer));
         return () -> {
             verdicts.close();
             running.close();
@@ -122,7 +125,11 @@ public final class Litigant {
         }
 
         private static Optional<Digest> key(Matter matter) {
-            return matter.reply().map(goods -> Digest.hasher().addSized(matter.request()).addSized(goods).digest());
+            return matter.reply()
+                    .map(goods -> Digest.hasher()
+                            .addSized(matter.request())
+                            .addSized(goods)
+                            .digest());
         }
 
         synchronized void add(Matter matter) {

@@ -1,33 +1,25 @@
 package org.kingcobra.request.typed;
 
-import org.kingcobra.bft.model.ClientId;
-
 import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.MacCoin;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.MessageIds;
 import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.ServiceOffer;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.internal.Poller;
@@ -35,7 +27,7 @@ import org.kingcobra.request.internal.Poller;
 /** Places an order by amount, and waits for its end. */
 final class Buyer {
     private final MarketClient market;
-    
+
     private final Poller poller;
 
     /** A random node keeps apart the message ids of several programs with one key. */
@@ -45,13 +37,14 @@ final class Buyer {
 
     Buyer(Client client, Poller poller) {
         market = new MarketClient(client);
-        
+
         this.poller = poller;
     }
 
     <G> CompletableFuture<Answer<TypedMarket.Purchase<G>>> buy(
             RequestSchema<?, G> schema, ByteString body, long priceMax, Optional<ClientId> seller) {
-        return orderAndWait(new Order(schema, priceMax, body, seller)).thenApply(ended ->
+        return orderAndWait(new Order(schema, priceMax, body, seller))
+                .thenApply(ended ->
                         ended.map(closed -> new TypedMarket.Purchase<>(closed, goodsOf(closed, schema.goods()))));
     }
 
@@ -73,7 +66,8 @@ final class Buyer {
                 end.complete(answer);
             }
         };
-        return CompletableFuture.completedFuture(order).thenCompose(wanted -> place(wanted, sent))
+        return CompletableFuture.completedFuture(order)
+                .thenCompose(wanted -> place(wanted, sent))
                 .thenCompose(placed -> {
                     endUnlessOpen.accept(placed);
                     placed.value()
@@ -126,5 +120,4 @@ final class Buyer {
                     Statuses.of(TypedMarket.Refusal.MALFORMED_GOODS), closed.id() + ": " + e.getMessage());
         }
     }
-
-    }
+}

@@ -1,11 +1,8 @@
 package org.kingcobra.request.typed;
 
-import org.kingcobra.court.CourtCommands;
-import java.util.Optional;
-import org.kingcobra.bft.model.ClientId;
-
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +13,9 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -168,16 +167,21 @@ public final class TypedMarket {
     }
 
     /** As {@link #buy(RequestSchema, Object, long)}, from one seller only. */
-    public <O, G> CompletableFuture<Answer<G>> buy(RequestSchema<O, G> schema, O order, long priceMax, ClientId seller) {
+    public <O, G> CompletableFuture<Answer<G>> buy(
+            RequestSchema<O, G> schema, O order, long priceMax, ClientId seller) {
         return purchase(schema, order, priceMax, seller).thenCompose(this::accepted);
     }
 
     /** If the acceptance fails, the end of the window has the same effect. So the buyer gets the goods anyway. */
     private <G> CompletableFuture<Answer<G>> accepted(Answer<Purchase<G>> bought) {
-        Answer<G> goods = bought.value().map(Purchase::goods).orElseGet(() -> Answer.refused(bought.status(), bought.explanation()));
+        Answer<G> goods = bought.value()
+                .map(Purchase::goods)
+                .orElseGet(() -> Answer.refused(bought.status(), bought.explanation()));
         return goods.isDone() && bought.orThrow().request().terms().typeTerms().isDisputable()
-                ? CompletableFuture.completedFuture(new CourtCommands.AcceptGoods(bought.orThrow().request().id()))
-                        .thenCompose(accept -> client.submit(accept)).handle((done, failure) -> goods)
+                ? CompletableFuture.completedFuture(new CourtCommands.AcceptGoods(
+                                bought.orThrow().request().id()))
+                        .thenCompose(accept -> client.submit(accept))
+                        .handle((done, failure) -> goods)
                 : CompletableFuture.completedFuture(goods);
     }
 
@@ -190,11 +194,13 @@ public final class TypedMarket {
     }
 
     /** As {@link #purchase(RequestSchema, Object, long)}, from one seller only. */
-    public <O, G> CompletableFuture<Answer<Purchase<G>>> purchase(RequestSchema<O, G> schema, O order, long priceMax, ClientId seller) {
+    public <O, G> CompletableFuture<Answer<Purchase<G>>> purchase(
+            RequestSchema<O, G> schema, O order, long priceMax, ClientId seller) {
         return place(schema, order, priceMax, Optional.of(seller));
     }
 
-    private <O, G> CompletableFuture<Answer<Purchase<G>>> place(RequestSchema<O, G> schema, O order, long priceMax, Optional<ClientId> seller) {
+    private <O, G> CompletableFuture<Answer<Purchase<G>>> place(
+            RequestSchema<O, G> schema, O order, long priceMax, Optional<ClientId> seller) {
         ByteString body = schema.encode(schema.orders(), order);
         if (schema.definition().terms().equals(TypeTerms.NONE)) {
             return buyer.buy(schema, body, priceMax, seller);

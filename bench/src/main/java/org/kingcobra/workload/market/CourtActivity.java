@@ -68,13 +68,16 @@ final class CourtActivity implements Activity {
     }
 
     void dispute(RequestId request) {
-        role.expect(random.below(4) == 0 ? client.submit(new CourtCommands.Dispute(request)) : litigant.dispute(request));
+        role.expect(
+                random.below(4) == 0 ? client.submit(new CourtCommands.Dispute(request)) : litigant.dispute(request));
     }
 
     /** The roll makes every client a member, but only a bond covers sales. */
     @Override
     public void go() {
-        role.once("bond", () -> client.submit(new Join("member", Optional.of(BOND))).thenApply(Answer::isDone));
+        role.once(
+                "bond",
+                () -> client.submit(new Join("member", Optional.of(BOND))).thenApply(Answer::isDone));
         if (random.below(ONE_IN_POLLS) == 0) {
             takeTurns();
         }

@@ -1,11 +1,8 @@
 package org.kingcobra.workload.market;
 
-import com.google.common.collect.ListMultimap;
-import java.util.concurrent.TimeUnit;
 import com.google.common.collect.ArrayListMultimap;
-import org.kingcobra.court.CourtCommands;
-
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -20,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -29,6 +27,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.LookUpCase;
@@ -65,7 +64,6 @@ final class CourtModel {
         final long windowEndMicros;
         boolean isDisputed;
         boolean isSettled;
-        
 
         /** Whether the test observes it; empty if that depends on the order within a batch, or on a pause that may have ended. */
         Optional<Boolean> isSampled = Optional.empty();
@@ -157,9 +155,12 @@ final class CourtModel {
 
     void replied(ServiceRequest request, long nowMicros) {
         long windowEndMicros = nowMicros + request.terms().typeTerms().disputeWindowMicros();
-        Trade trade = new Trade(new EqualOrders(request.provider(), bodies.getOrDefault(request.id(), ByteString.EMPTY)), windowEndMicros);
+        Trade trade = new Trade(
+                new EqualOrders(request.provider(), bodies.getOrDefault(request.id(), ByteString.EMPTY)),
+                windowEndMicros);
         Long first = firstSampleMicros.putIfAbsent(List.of(request.provider(), request.buyer()), nowMicros);
-        if (!suspendedUntilMicros.containsKey(request.buyer()) && (first == null || nowMicros - first < MarketLimits.DAY_MICROS)) {
+        if (!suspendedUntilMicros.containsKey(request.buyer())
+                && (first == null || nowMicros - first < MarketLimits.DAY_MICROS)) {
             trade.isSampled = Optional.of(first == null);
         }
         firstReplyMicros.putIfAbsent(trade.order, nowMicros);
@@ -243,7 +244,9 @@ final class CourtModel {
     private void checkPenalty(Trade trade, CourtCommands.TradeSettled event, long nowMicros) {
         boolean isLost = trade.outcome.filter(Outcome::isForClaimant).isPresent();
         boolean isRepeated = isLost && !lostOrders.add(trade.order);
-        boolean isRemembered =  isRepeated && nowMicros - firstReplyMicros.getOrDefault(trade.order, 0L) < TimeUnit.MICROSECONDS.convert(CourtRules.MEMORY);
+        boolean isRemembered = isRepeated
+                && nowMicros - firstReplyMicros.getOrDefault(trade.order, 0L)
+                        < TimeUnit.MICROSECONDS.convert(CourtRules.MEMORY);
         if (!isLost) {
             paidOrders.add(trade.order);
         } else if (isRepeated) {

@@ -1,7 +1,5 @@
 package org.kingcobra.workload.market;
 
-import org.kingcobra.request.MarketEvents;
-
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +16,7 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.request.MarketEvents;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent;
@@ -124,10 +123,11 @@ final class MarketInvariants implements Check {
             }
         }
         long promised = known.model().open().values().stream()
-                .map(Deal::coins)
-                .flatMap(List::stream)
-                .mapToLong(ledger::value)
-                .sum() + known.model().routing().escrowed(known.model().nowMicros());
+                        .map(Deal::coins)
+                        .flatMap(List::stream)
+                        .mapToLong(ledger::value)
+                        .sum()
+                + known.model().routing().escrowed(known.model().nowMicros());
         long escrowed = ledger.supply().escrowed();
         if (escrowed != promised) {
             add(
@@ -153,7 +153,8 @@ final class MarketInvariants implements Check {
         } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestOpened.class, ""))) {
             event(leaf, MarketEvents.RequestOpened.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestClosed.class, ""))) {
-            event(leaf, MarketEvents.RequestClosed.class).ifPresent(closed -> known.model().routing().closed(closed.request()));
+            event(leaf, MarketEvents.RequestClosed.class)
+                    .ifPresent(closed -> known.model().routing().closed(closed.request()));
         } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
             event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
         }

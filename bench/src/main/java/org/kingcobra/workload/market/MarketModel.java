@@ -1,8 +1,5 @@
 package org.kingcobra.workload.market;
 
-import org.kingcobra.court.Verdict;
-import org.kingcobra.request.MarketEvents;
-
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -24,6 +21,7 @@ import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.TradeSettled;
+import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
@@ -36,6 +34,7 @@ import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketEvents;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;

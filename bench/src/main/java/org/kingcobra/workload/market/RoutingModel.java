@@ -3,14 +3,13 @@ package org.kingcobra.workload.market;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultimap;
 import java.util.List;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.PurchaseOrder;
 import java.util.Map;
 import java.util.TreeMap;
-
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.PurchaseOrder;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
 
 /** A reference model of the orders by amount, built from the market's events. Each holds one price, and meets a seller once. */
@@ -37,7 +36,8 @@ final class RoutingModel {
         if (order == null) {
             return;
         }
-        if (!tried.put(request.id(), request.provider()) || request.terms().price() > order.price()
+        if (!tried.put(request.id(), request.provider())
+                || request.terms().price() > order.price()
                 || !order.provider().orElse(request.provider()).equals(request.provider())) {
             wrong.add(request.id() + " goes to " + request.provider() + " twice, or against its order");
         }
@@ -45,7 +45,8 @@ final class RoutingModel {
     }
 
     void closed(ServiceRequest request) {
-        if (request.state() != RequestState.REPLIED || !request.terms().typeTerms().isDisputable()) {
+        if (request.state() != RequestState.REPLIED
+                || !request.terms().typeTerms().isDisputable()) {
             settled(request.id());
         }
     }
@@ -57,7 +58,12 @@ final class RoutingModel {
     /** The prices in escrow. The ledger refunds one whose case has outlasted its deadline. */
     long escrowed(long nowMicros) {
         return held.values().stream()
-                .filter(terms -> nowMicros < terms.deadlineMicros() + terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX + MarketLimits.DAY_MICROS)
-                .mapToLong(ServiceRequest.RequestTerms::price).sum();
+                .filter(terms -> nowMicros
+                        < terms.deadlineMicros()
+                                + terms.typeTerms().disputeWindowMicros()
+                                + MarketLimits.CASE_MICROS_MAX
+                                + MarketLimits.DAY_MICROS)
+                .mapToLong(ServiceRequest.RequestTerms::price)
+                .sum();
     }
 }

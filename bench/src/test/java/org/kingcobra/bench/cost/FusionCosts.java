@@ -86,10 +86,23 @@ public final class FusionCosts {
                 return commands(sensor(FEW_SENSORS - 1), 1, i -> new SubmitReadings(config, readings(ROUNDS, 5)));
             })
             .add("submit values, completes", replica -> {
-                List<Sensor> sensors = IntStream.range(0, SENSORS).mapToObj(i -> new Sensor(EVE.id(), "s" + i, /* bridged= */ true)).toList();
-                create(replica, "c0", ChannelRules.periodic(new ChannelRules.Unit("Cel", 1), Duration.ofSeconds(1), BigDecimal.ONE, 1, sensors));
-                return commands(EVE, 5, second -> new SubmitValues("c0", sensors.stream()
-                        .map(sensor -> SensorValue.of(sensor.name(), BigDecimal.TEN).at(Instant.ofEpochSecond(second))).toList()));
+                List<Sensor> sensors = IntStream.range(0, SENSORS)
+                        .mapToObj(i -> new Sensor(EVE.id(), "s" + i, /* bridged= */ true))
+                        .toList();
+                create(
+                        replica,
+                        "c0",
+                        ChannelRules.periodic(
+                                new ChannelRules.Unit("Cel", 1), Duration.ofSeconds(1), BigDecimal.ONE, 1, sensors));
+                return commands(
+                        EVE,
+                        5,
+                        second -> new SubmitValues(
+                                "c0",
+                                sensors.stream()
+                                        .map(sensor -> SensorValue.of(sensor.name(), BigDecimal.TEN)
+                                                .at(Instant.ofEpochSecond(second)))
+                                        .toList()));
             })
             .add("close", replica -> {
                 fill(replica, create(replica, FEW_SENSORS, CloseRule.BY_OWNER), FEW_SENSORS);

@@ -1,8 +1,5 @@
 package org.kingcobra.bench.cost;
 
-import org.kingcobra.mac.LedgerQueries;
-import org.kingcobra.mac.Payment;
-
 import static org.kingcobra.bench.cost.ServiceCosts.Asked.often;
 
 import com.google.protobuf.ByteString;
@@ -36,6 +33,7 @@ import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
@@ -43,6 +41,7 @@ import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 
@@ -97,7 +96,8 @@ public final class LedgerCosts {
             })
             .add("pay, with change", replica -> {
                 replica.execute(MINT, new Mint(5_000, 1_000, EVE.id())).orThrow();
-                return requests(EVE, 1_000, i -> new Money.Pay(BOB.id(), 1L + i, "x".repeat(Payment.REFERENCE_BYTES_MAX)));
+                return requests(
+                        EVE, 1_000, i -> new Money.Pay(BOB.id(), 1L + i, "x".repeat(Payment.REFERENCE_BYTES_MAX)));
             })
             .add("pay, with the most coins", replica -> {
                 million(replica);
@@ -118,7 +118,11 @@ public final class LedgerCosts {
                 return often(EVE, new LedgerCommands.MergeCoins());
             })
             .add("statement", replica -> {
-                done(eachAlone(replica, MINT, Collections.nCopies(LedgerQueries.PAGE_PAYMENTS, NamedRequest.payloadOf(new Mint(1, 1, EVE.id())))));
+                done(eachAlone(
+                        replica,
+                        MINT,
+                        Collections.nCopies(
+                                LedgerQueries.PAGE_PAYMENTS, NamedRequest.payloadOf(new Mint(1, 1, EVE.id())))));
                 return often(EVE, new LedgerQueries.StatementOf(EVE.id(), 0));
             })
             .add("redeem", replica -> {

@@ -1,10 +1,10 @@
 package org.kingcobra.bench.kill;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;

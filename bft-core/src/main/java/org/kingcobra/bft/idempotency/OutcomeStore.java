@@ -149,7 +149,8 @@ final class OutcomeStore {
             }
         }
         return hasRoom(account)
-                || (hasRoom(account, budgetBytes() / STAKE_PARTS) && call.context().stake(call.client()) > 0);
+                || (hasRoom(account, budgetBytes() / STAKE_PARTS)
+                        && call.context().stake(call.client()) > 0);
     }
 
     /** Records the outcome of an id that has none. It counts its work, and never refuses. */

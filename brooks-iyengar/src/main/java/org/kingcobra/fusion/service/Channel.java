@@ -24,11 +24,18 @@ import org.kingcobra.fusion.service.FusionState.SensorKey;
 record Channel(FusionConfig config, Digest digest, List<Integer> byKey, List<Integer> byName) {
     static Channel of(FusionConfig config) {
         List<Sensor> sensors = config.rules().sensors();
-        return new Channel(config, config.digest(), order(sensors.stream().map(Sensor::id).toList()), order(Lists.transform(sensors, Sensor::name)));
+        return new Channel(
+                config,
+                config.digest(),
+                order(sensors.stream().map(Sensor::id).toList()),
+                order(Lists.transform(sensors, Sensor::name)));
     }
 
     private static <T extends Comparable<T>> List<Integer> order(List<T> values) {
-        return IntStream.range(0, values.size()).boxed().sorted(Comparator.comparing(values::get)).toList();
+        return IntStream.range(0, values.size())
+                .boxed()
+                .sorted(Comparator.comparing(values::get))
+                .toList();
     }
 
     String name() {

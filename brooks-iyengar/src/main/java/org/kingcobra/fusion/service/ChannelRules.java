@@ -65,7 +65,11 @@ public record ChannelRules(
         /** The nearest number of whole units. A value beyond the range of intervals stays just beyond it. */
         long units(BigDecimal value) {
             BigInteger beyond = BigInteger.valueOf(Interval.LIMIT + 1);
-            return value.setScale(scale, RoundingMode.HALF_EVEN).unscaledValue().min(beyond).max(beyond.negate()).longValueExact();
+            return value.setScale(scale, RoundingMode.HALF_EVEN)
+                    .unscaledValue()
+                    .min(beyond)
+                    .max(beyond.negate())
+                    .longValueExact();
         }
     }
 
@@ -114,9 +118,15 @@ public record ChannelRules(
      * @param halfWidth how far an honest value may be from the truth, in the physical unit
      * @throws IllegalArgumentException if the half-width is less than one whole unit, or as the constructor does
      */
-    public static ChannelRules periodic(Unit unit, Duration period, BigDecimal halfWidth, int tau, List<Sensor> sensors) {
+    public static ChannelRules periodic(
+            Unit unit, Duration period, BigDecimal halfWidth, int tau, List<Sensor> sensors) {
         long half = unit.units(halfWidth);
-        checkArgument(half > 0 && half <= Interval.LIMIT, "expected a half-width from %s to %s, got %s", unit.decimal(1), unit.decimal(Interval.LIMIT), halfWidth);
+        checkArgument(
+                half > 0 && half <= Interval.LIMIT,
+                "expected a half-width from %s to %s, got %s",
+                unit.decimal(1),
+                unit.decimal(Interval.LIMIT),
+                halfWidth);
         ReadingLimits limits = new ReadingLimits(-Interval.LIMIT, Interval.LIMIT, 2 * half, 2 * half);
         return new ChannelRules(unit, sensors, tau, limits, Estimator.BI_MIDPOINT, CloseRule.every(period), 0);
     }
@@ -160,7 +170,9 @@ public record ChannelRules(
 
     /** How many rounds can be open at a time. */
     public int openRoundsMax() {
-        return closeRule.hasPeriod() ? FusionLimits.openPeriodsMax(sensors.size()) : FusionLimits.openRoundsMax(sensors.size());
+        return closeRule.hasPeriod()
+                ? FusionLimits.openPeriodsMax(sensors.size())
+                : FusionLimits.openRoundsMax(sensors.size());
     }
 
     /** The number of sensors and tau, for {@link org.kingcobra.fusion.BrooksIyengar}. */
@@ -191,7 +203,9 @@ public record ChannelRules(
         }
 
         private static boolean isLegal(Duration span) {
-            return !span.isNegative() && span.compareTo(FusionLimits.SPAN_MAX) <= 0 && span.equals(span.truncatedTo(ChronoUnit.MILLIS));
+            return !span.isNegative()
+                    && span.compareTo(FusionLimits.SPAN_MAX) <= 0
+                    && span.equals(span.truncatedTo(ChronoUnit.MILLIS));
         }
 
         /** A round in each period, with a grace of five seconds. */
@@ -299,7 +313,12 @@ public record ChannelRules(
          */
         public ClientId id() {
             return bridged
-                    ? new ClientId(Digest.hasher().addSized(DOMAIN).add(key.key()).add(ByteString.copyFromUtf8(name)).digest().bytes())
+                    ? new ClientId(Digest.hasher()
+                            .addSized(DOMAIN)
+                            .add(key.key())
+                            .add(ByteString.copyFromUtf8(name))
+                            .digest()
+                            .bytes())
                     : key;
         }
     }

@@ -14,9 +14,24 @@ import org.kingcobra.fusion.service.ChannelRules.CloseRule;
  * @param alarmed how many sensors are alarmed
  */
 public record ChannelSummary(
-        String channel, ClientId owner, CloseRule closeRule, int sensors, int tau, Instant configured, Optional<Instant> lastFused, int alarmed) {
+        String channel,
+        ClientId owner,
+        CloseRule closeRule,
+        int sensors,
+        int tau,
+        Instant configured,
+        Optional<Instant> lastFused,
+        int alarmed) {
     ChannelSummary after(ClosedRound round) {
         Optional<Instant> fused = round.result() instanceof FusionResult.Fused ? Optional.of(round.time()) : lastFused;
-        return new ChannelSummary(channel, owner, closeRule, sensors, tau, configured, fused, round.watch().alarmed().size());
+        return new ChannelSummary(
+                channel,
+                owner,
+                closeRule,
+                sensors,
+                tau,
+                configured,
+                fused,
+                round.watch().alarmed().size());
     }
 }

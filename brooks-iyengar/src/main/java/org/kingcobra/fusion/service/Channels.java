@@ -30,7 +30,10 @@ final class Channels {
     FusionConfig reconfigure(ReconfigureChannel reconfigure, Invocation call) {
         Channel old = state.owned(reconfigure.channel(), call);
         call.require(
-                old.rules().closeRule().period().equals(reconfigure.rules().closeRule().period()),
+                old.rules()
+                        .closeRule()
+                        .period()
+                        .equals(reconfigure.rules().closeRule().period()),
                 FusionStatus.PERIOD_IS_FIXED,
                 "the period numbers the rounds: delete the channel, and create it again");
         Channel channel = nextEpoch(old.name(), reconfigure.rules(), call);

@@ -31,7 +31,9 @@ public record ClosedRound(String channel, long round, Instant time, long epoch, 
         return result instanceof FusionResult.Fused fused
                 ? new ClosedRound(
                         channel,
-                        round, time, epoch,
+                        round,
+                        time,
+                        epoch,
                         new FusionResult.Fused(
                                 fused.bounds(),
                                 fused.estimate(),

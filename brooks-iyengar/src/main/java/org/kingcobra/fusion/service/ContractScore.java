@@ -44,7 +44,8 @@ public record ContractScore(int score, boolean isAlarmed) {
 
     /** What an alarm assumes in a channel with this tau, as a clause for people. */
     public static String premise(int tau) {
-        return "at most " + tau + " of the sensors may be faulty, and an honest one misses the true value with a chance of at most"
+        return "at most " + tau
+                + " of the sensors may be faulty, and an honest one misses the true value with a chance of at most"
                 + " 0.27 % in each round, whatever came before";
     }
 }

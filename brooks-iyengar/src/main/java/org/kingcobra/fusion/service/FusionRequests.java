@@ -65,7 +65,11 @@ public final class FusionRequests {
          * @throws IllegalArgumentException unless they are 1 to {@link #VALUES_PER_COMMAND_MAX}
          */
         public SubmitValues {
-            checkArgument(!values.isEmpty() && values.size() <= VALUES_PER_COMMAND_MAX, "expected 1 to %s values, got %s", VALUES_PER_COMMAND_MAX, values.size());
+            checkArgument(
+                    !values.isEmpty() && values.size() <= VALUES_PER_COMMAND_MAX,
+                    "expected 1 to %s values, got %s",
+                    VALUES_PER_COMMAND_MAX,
+                    values.size());
         }
     }
 
@@ -106,7 +110,11 @@ public final class FusionRequests {
          * @throws IllegalArgumentException unless the count is from 1 to {@link #ROUNDS_PER_COMMAND_MAX}
          */
         public GetLatest {
-            checkArgument(count >= 1 && count <= ROUNDS_PER_COMMAND_MAX, "expected a count from 1 to %s, got %s", ROUNDS_PER_COMMAND_MAX, count);
+            checkArgument(
+                    count >= 1 && count <= ROUNDS_PER_COMMAND_MAX,
+                    "expected a count from 1 to %s, got %s",
+                    ROUNDS_PER_COMMAND_MAX,
+                    count);
         }
     }
 

@@ -74,9 +74,7 @@ public final class FusionService {
                 CloseRounds.class,
                 (close, call) ->
                         new Rounds(state, state.owned(close.channel(), call), call).closeByOwner(close.rounds()));
-        service.timer(
-                Deadline.class,
-                (due, call) -> new Rounds(state, state.channel(due.channel()), call).advance());
+        service.timer(Deadline.class, (due, call) -> new Rounds(state, state.channel(due.channel()), call).advance());
         service.query(GetChannel.class, queries::channel);
         service.query(GetRound.class, queries::round);
         service.query(GetRounds.class, queries::rounds);

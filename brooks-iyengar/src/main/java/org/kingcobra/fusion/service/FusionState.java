@@ -45,7 +45,7 @@ final class FusionState {
     final Definition service;
     final LeasedMap<String, Channel> channels;
     final ServiceMap<RoundKey, OpenRound> rounds;
-    
+
     /** The one timer of each channel that has a period and an open round. */
     final ServiceMap<String, TimerId> deadlines;
 
@@ -123,8 +123,14 @@ final class FusionState {
         Optional<Progress> old = progress.get(channel.name());
         ChannelRules rules = channel.rules();
         ChannelSummary summary = new ChannelSummary(
-                channel.name(), channel.config().owner(), rules.closeRule(), channel.sensorCount(), rules.tau(), now,
-                old.flatMap(before -> before.summary().lastFused()), 0);
+                channel.name(),
+                channel.config().owner(),
+                rules.closeRule(),
+                channel.sensorCount(),
+                rules.tau(),
+                now,
+                old.flatMap(before -> before.summary().lastFused()),
+                0);
         long next = firstOpen(channel, Math.max(old.map(Progress::nextRound).orElse(0L), rules.firstRound()));
         int kept = forgetOldest(channel, next, old.map(Progress::keptRounds).orElse(0));
         progress.put(channel.name(), new Progress(next, kept, summary));
@@ -134,7 +140,9 @@ final class FusionState {
     void keepResult(Channel channel, KeptRound closed) {
         results.put(channel.round(closed.round().round()), closed);
         Progress old = progress.get(channel.name()).orElseThrow();
-        long next = channel.rules().closeRule().hasPeriod() ? closed.round().round() + 1 : firstOpen(channel, old.nextRound());
+        long next = channel.rules().closeRule().hasPeriod()
+                ? closed.round().round() + 1
+                : firstOpen(channel, old.nextRound());
         int kept = forgetOldest(channel, next, old.keptRounds() + 1);
         progress.put(channel.name(), new Progress(next, kept, old.summary().after(closed.round())));
     }
@@ -145,7 +153,8 @@ final class FusionState {
         if (kept <= keptMax) {
             return kept;
         }
-        MapRange<RoundKey, KeptRound> closed = results.withPrefix(channel.name()).before(channel.round(next));
+        MapRange<RoundKey, KeptRound> closed =
+                results.withPrefix(channel.name()).before(channel.round(next));
         List<RoundKey> oldest = closed.keys().limit(kept - keptMax).toList();
         if (!oldest.isEmpty()) {
             closed.upTo(oldest.get(oldest.size() - 1)).clear();

@@ -84,14 +84,11 @@ final class Queries {
 
     private Optional<KeptRound> kept(Channel channel, long round) {
         Optional<KeptRound> kept = state.results.get(channel.round(round));
-        state.service.spend(FusionLimits.LOOK_UP_STEPS
-                + (kept.isPresent() ? (long) FusionLimits.ANSWER_STEPS : 0L));
+        state.service.spend(FusionLimits.LOOK_UP_STEPS + (kept.isPresent() ? (long) FusionLimits.ANSWER_STEPS : 0L));
         return kept;
     }
 
     private FusionStatus absent(Channel channel, long round) {
-        return state.isClosed(channel, round)
-                ? FusionStatus.ROUND_FORGOTTEN
-                : FusionStatus.ROUND_STILL_OPEN;
+        return state.isClosed(channel, round) ? FusionStatus.ROUND_FORGOTTEN : FusionStatus.ROUND_STILL_OPEN;
     }
 }

@@ -97,7 +97,8 @@ final class Readings {
 
     /** The group's id, at the cost of checking one signature. */
     private Digest groupForSignature(Invocation call) {
-        state.service.spend(FusionLimits.SIGNATURE_STEPS + call.ordered().origin().envelope().size() / BYTES_PER_STEP);
+        state.service.spend(FusionLimits.SIGNATURE_STEPS
+                + call.ordered().origin().envelope().size() / BYTES_PER_STEP);
         // The envelope only names the group, so that of another service's command or of a clock reading serves too.
         return OfflineVerifier.groupOf(call.ordered());
     }
@@ -137,7 +138,8 @@ final class Readings {
         call.require(shown.receiver().equals(call.client()), FusionStatus.SIGNED_TO_SOMEBODY_ELSE);
         Reading ordered = counted(new GetReading(shown.channel(), shown.rules(), shown.sensor(), round));
         // The signature comes first. Otherwise anybody could test guesses of a reading in an open round.
-        call.require(shown.isSigned(groupForSignature(call), Ed25519.fastest()), FusionStatus.SIGNATURE_DOES_NOT_VERIFY);
+        call.require(
+                shown.isSigned(groupForSignature(call), Ed25519.fastest()), FusionStatus.SIGNATURE_DOES_NOT_VERIFY);
         call.require(!ordered.equals(shown.reading()), FusionStatus.READINGS_AGREE);
         SensorKey key = new SensorKey(shown.channel(), shown.sensor());
         state.book.setRecord(key, state.book.record(key).plus(Counts.EQUIVOCATED));

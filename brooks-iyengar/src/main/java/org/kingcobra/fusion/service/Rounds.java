@@ -83,7 +83,8 @@ final class Rounds {
             }
             loaded.put(reading.round(), readings);
         }
-        boolean counts = channel.rules().limits().violation(reading.lo(), reading.hi()).isEmpty();
+        boolean counts =
+                channel.rules().limits().violation(reading.lo(), reading.hi()).isEmpty();
         KeptReading kept = new KeptReading(sensor, reading.lo(), reading.hi(), counts);
         KeptReading earlier = readings.putIfAbsent(sensor, kept);
         if (earlier != null) {
@@ -95,7 +96,9 @@ final class Rounds {
 
     /** The rules leave room for all rounds that take readings, so only overdue rounds can exhaust it. */
     private boolean admitsAnotherRound() {
-        openCount = OptionalInt.of(1 + openCount.orElseGet(() -> state.rounds.withPrefix(channel.name()).size()));
+        openCount = OptionalInt.of(1
+                + openCount.orElseGet(
+                        () -> state.rounds.withPrefix(channel.name()).size()));
         return openCount.getAsInt() <= channel.rules().openRoundsMax();
     }
 
@@ -136,13 +139,16 @@ final class Rounds {
      */
     void advance() {
         state.deadlines.remove(channel.name()).ifPresent(call::cancel);
-        MapRange<RoundKey, OpenRound> open = state.rounds.withPrefix(channel.name()).from(channel.round(state.nextRound(channel)));
+        MapRange<RoundKey, OpenRound> open =
+                state.rounds.withPrefix(channel.name()).from(channel.round(state.nextRound(channel)));
         int spent = 0;
         for (var lowest = open.first(); lowest.isPresent(); lowest = open.first()) {
             long round = lowest.get().getKey().round();
             boolean isReady = isDue(round) || lowest.get().getValue().readings().size() == channel.sensorCount();
             if (!isReady || spent >= FusionLimits.READINGS_CLOSED_AT_ONCE) {
-                state.deadlines.put(channel.name(), call.at(isReady ? call.now() : rule.dueAt(round), new Deadline(channel.name())));
+                state.deadlines.put(
+                        channel.name(),
+                        call.at(isReady ? call.now() : rule.dueAt(round), new Deadline(channel.name())));
                 break;
             }
             close(round);
@@ -169,13 +175,21 @@ final class Rounds {
         FusionResult result = KeptRound.fuse(
                 channel.rules().parameters(), counted, watch, channel.rules().estimator(), state.scratch);
         Instant time = rule.hasPeriod() ? rule.startOf(round) : call.now();
-        ClosedRound closed = new ClosedRound(channel.name(), round, time, channel.config().epoch(), result, watch);
+        ClosedRound closed =
+                new ClosedRound(channel.name(), round, time, channel.config().epoch(), result, watch);
         KeptRound kept = new KeptRound(closed.withoutRegions(), channel.sensorCount(), counted);
         state.keepResult(channel, kept);
         call.publish(channel.name(), closed);
         List<String> raised = statistics.get().accusedIn(round);
         if (!raised.isEmpty()) {
-            call.publish(channel.name(), new AlarmRaised(channel.name(), round, time, raised, ContractScore.premise(channel.rules().tau())));
+            call.publish(
+                    channel.name(),
+                    new AlarmRaised(
+                            channel.name(),
+                            round,
+                            time,
+                            raised,
+                            ContractScore.premise(channel.rules().tau())));
         }
         return kept.round();
     }

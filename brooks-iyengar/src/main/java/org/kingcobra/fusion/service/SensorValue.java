@@ -19,7 +19,12 @@ import org.kingcobra.bft.model.Identity;
  * @param unit if present, the value counts only in a channel with this unit
  * @param signature of the sensor's key, so that any other client can submit the value: see {@link #signedBy}
  */
-public record SensorValue(String sensor, BigDecimal value, Optional<Instant> time, Optional<String> unit, Optional<ByteString> signature) {
+public record SensorValue(
+        String sensor,
+        BigDecimal value,
+        Optional<Instant> time,
+        Optional<String> unit,
+        Optional<ByteString> signature) {
     private static final int DIGITS_MAX = 100;
     private static final int SIGNATURE_BYTES = 64;
     private static final Instant TIME_MAX = Instant.parse("9999-12-31T00:00:00Z");
@@ -32,13 +37,20 @@ public record SensorValue(String sensor, BigDecimal value, Optional<Instant> tim
     public SensorValue {
         LegalNames.check(sensor);
         checkArgument(
-                Math.abs((long) value.scale()) <= DIGITS_MAX && value.unscaledValue().bitLength() <= 4 * DIGITS_MAX,
-                "expected a value of at most %s digits", DIGITS_MAX);
-        time.ifPresent(at -> checkArgument(!at.isBefore(Instant.EPOCH) && at.isBefore(TIME_MAX), "expected a time from 1970 to 9999, got %s", at));
-        checkArgument(unit.orElse("").length() <= FusionLimits.UNIT_LENGTH_MAX, "expected a unit of at most %s characters", FusionLimits.UNIT_LENGTH_MAX);
+                Math.abs((long) value.scale()) <= DIGITS_MAX
+                        && value.unscaledValue().bitLength() <= 4 * DIGITS_MAX,
+                "expected a value of at most %s digits",
+                DIGITS_MAX);
+        time.ifPresent(at -> checkArgument(
+                !at.isBefore(Instant.EPOCH) && at.isBefore(TIME_MAX), "expected a time from 1970 to 9999, got %s", at));
+        checkArgument(
+                unit.orElse("").length() <= FusionLimits.UNIT_LENGTH_MAX,
+                "expected a unit of at most %s characters",
+                FusionLimits.UNIT_LENGTH_MAX);
         checkArgument(
                 signature.isEmpty() || (time.isPresent() && signature.get().size() == SIGNATURE_BYTES),
-                "expected a signature of %s bytes, together with a time", SIGNATURE_BYTES);
+                "expected a signature of %s bytes, together with a time",
+                SIGNATURE_BYTES);
     }
 
     /** A value for the current round. */

@@ -155,7 +155,7 @@ class ChannelsTest {
         contents.keySet()
                 .removeIf(name -> !name.startsWith(FusionService.NAME + "/")
                         || name.contains("/$event")
- || name.endsWith("/$id")
+                        || name.endsWith("/$id")
                         || name.endsWith("/$timer"));
         return contents;
     }
@@ -238,7 +238,8 @@ class ChannelsTest {
 
     @Test
     void periodsAreBounded() {
-        for (Duration period : List.of(Duration.ofMillis(-1), Duration.ZERO, Duration.ofNanos(1_500_000), Duration.ofDays(8))) {
+        for (Duration period :
+                List.of(Duration.ofMillis(-1), Duration.ZERO, Duration.ofNanos(1_500_000), Duration.ofDays(8))) {
             assertIllegal("a period", () -> CloseRule.every(period));
         }
         assertIllegal("a grace", () -> new CloseRule(Duration.ofDays(1), Duration.ofDays(8)));

@@ -46,9 +46,12 @@ class PeriodsTest {
 
     private static FusionRig started(int count, int tau) {
         List<Sensor> sensors = IntStream.rangeClosed(1, count)
-                .mapToObj(number -> number == 4 ? new Sensor(sensor(4).id(), "S4") : new Sensor(BRIDGE.id(), "S" + number, /* bridged= */ true))
+                .mapToObj(number -> number == 4
+                        ? new Sensor(sensor(4).id(), "S4")
+                        : new Sensor(BRIDGE.id(), "S" + number, /* bridged= */ true))
                 .toList();
-        FusionRig rig = FusionRig.of(ChannelRules.periodic(new ChannelRules.Unit("Cel", 1), Duration.ofSeconds(1), BigDecimal.ONE, tau, sensors));
+        FusionRig rig = FusionRig.of(ChannelRules.periodic(
+                new ChannelRules.Unit("Cel", 1), Duration.ofSeconds(1), BigDecimal.ONE, tau, sensors));
         rig.harness.advanceTo(START * 1_000_000);
         return rig;
     }
@@ -66,7 +69,8 @@ class PeriodsTest {
     }
 
     private void sendThree() {
-        assertEquals(List.of(ACCEPTED, ACCEPTED, ACCEPTED), send(BRIDGE, value(1, "20"), value(2, "20.5"), value(3, "21")));
+        assertEquals(
+                List.of(ACCEPTED, ACCEPTED, ACCEPTED), send(BRIDGE, value(1, "20"), value(2, "20.5"), value(3, "21")));
     }
 
     private void pass(int seconds) {
@@ -100,22 +104,52 @@ class PeriodsTest {
         pass(6);
         assertEquals(List.of(second(0), second(86_400)), times());
         FusionClient reader = rig.client(STRANGER);
-        assertEquals(Lists.reverse(times()), Lists.transform(reader.latest(ROOM, 9).join().orThrow(), ClosedRound::time));
-        assertEquals(1, rig.harness.client(STRANGER).call(new GetLatest(ROOM, 9, Optional.of(START + 86_400))).size());
+        assertEquals(
+                Lists.reverse(times()),
+                Lists.transform(reader.latest(ROOM, 9).join().orThrow(), ClosedRound::time));
+        assertEquals(
+                1,
+                rig.harness
+                        .client(STRANGER)
+                        .call(new GetLatest(ROOM, 9, Optional.of(START + 86_400)))
+                        .size());
         send(BRIDGE, value(1, "20"));
         pass(6);
-        assertEquals(Optional.of(second(86_400)), reader.summaries().join().orThrow().get(0).lastFused());
+        assertEquals(
+                Optional.of(second(86_400)),
+                reader.summaries().join().orThrow().get(0).lastFused());
     }
 
     @Test
     void eachValueHasItsOwnStatus() {
         SensorValue one = value(1, "20");
         assertEquals(
-                List.of(ROUND_CLOSED, ACCEPTED, ACCEPTED, ROUND_TOO_FAR_AHEAD, ACCEPTED, DUPLICATE, FIRST_READING_STANDS),
-                send(BRIDGE, one.at(second(-6)), one.at(second(-5)), one.at(second(5)), one.at(second(6)), one, one, value(1, "21")));
-        SensorValue kelvin = new SensorValue("S2", BigDecimal.TEN, Optional.empty(), Optional.of("K"), Optional.empty());
+                List.of(
+                        ROUND_CLOSED,
+                        ACCEPTED,
+                        ACCEPTED,
+                        ROUND_TOO_FAR_AHEAD,
+                        ACCEPTED,
+                        DUPLICATE,
+                        FIRST_READING_STANDS),
+                send(
+                        BRIDGE,
+                        one.at(second(-6)),
+                        one.at(second(-5)),
+                        one.at(second(5)),
+                        one.at(second(6)),
+                        one,
+                        one,
+                        value(1, "21")));
+        SensorValue kelvin =
+                new SensorValue("S2", BigDecimal.TEN, Optional.empty(), Optional.of("K"), Optional.empty());
         assertEquals(
-                List.of(FusionStatus.OTHER_UNIT, FusionStatus.UNKNOWN_SENSOR, FusionStatus.NOT_THE_SENSORS_KEY, FusionStatus.BEYOND_THE_LIMITS, ACCEPTED),
+                List.of(
+                        FusionStatus.OTHER_UNIT,
+                        FusionStatus.UNKNOWN_SENSOR,
+                        FusionStatus.NOT_THE_SENSORS_KEY,
+                        FusionStatus.BEYOND_THE_LIMITS,
+                        ACCEPTED),
                 send(BRIDGE, kelvin, value(9, "20"), value(4, "20"), value(3, "-1e99"), value(2, "20")));
         assertThrows(IllegalArgumentException.class, () -> value(1, "1e999999999"));
     }
@@ -138,7 +172,10 @@ class PeriodsTest {
                 new SensorValue("S4", signed.value(), Optional.of(second(1)), signed.unit(), signed.signature()),
                 plain.signedBy(BRIDGE, ServiceHarness.groupId(), rig.config()),
                 plain.signedBy(sensor(4), Digest.ZERO, rig.config()),
-                plain.signedBy(sensor(4), ServiceHarness.groupId(), FusionConfig.first("attic", OWNER.id(), rig.config().rules())));
+                plain.signedBy(
+                        sensor(4),
+                        ServiceHarness.groupId(),
+                        FusionConfig.first("attic", OWNER.id(), rig.config().rules())));
         assertEquals(Set.of(FusionStatus.SIGNATURE_DOES_NOT_VERIFY), Set.copyOf(forged));
         assertEquals(List.of(ACCEPTED), send(BRIDGE, signed));
     }
@@ -150,7 +187,8 @@ class PeriodsTest {
         Reading reading = rig.harness.client(sensor(4)).call(query);
         assertTrue(rig.execute(BRIDGE, query).is(FusionStatus.ROUND_STILL_OPEN));
         assertEquals(List.of(FusionStatus.NOT_THE_SENSORS_KEY), send(BRIDGE, value(4, "20")));
-        SignedReading guess = new SignedReading(sensor(4).id(), BRIDGE.id(), ROOM, query.rules(), reading, ByteString.EMPTY);
+        SignedReading guess =
+                new SignedReading(sensor(4).id(), BRIDGE.id(), ROOM, query.rules(), reading, ByteString.EMPTY);
         assertTrue(rig.show(BRIDGE, guess).is(FusionStatus.SIGNATURE_DOES_NOT_VERIFY));
         pass(6);
         assertEquals(reading, rig.harness.client(BRIDGE).call(query));
@@ -175,7 +213,9 @@ class PeriodsTest {
             send(sensor(4), value(4, "20"));
             pass(1);
         }
-        assertEquals(List.of(new AlarmRaised(ROOM, START + 3, second(3), List.of("S2"), ContractScore.premise(1))), retained(AlarmRaised.class));
+        assertEquals(
+                List.of(new AlarmRaised(ROOM, START + 3, second(3), List.of("S2"), ContractScore.premise(1))),
+                retained(AlarmRaised.class));
         assertEquals(List.of(rig.config().sensor(1).id()), Lists.transform(rig.accused, SensorAccused::sensor));
         assertNotEquals(BRIDGE.id(), rig.accused.get(0).sensor());
         assertEquals(1, rig.client(STRANGER).summaries().join().orThrow().get(0).alarmed());
@@ -183,7 +223,8 @@ class PeriodsTest {
 
     private <E> List<E> retained(Class<E> type) throws InterruptedException {
         List<E> events = new ArrayList<>();
-        try (EventFollower<E> follower = EventFollower.of(rig.harness.client(STRANGER), FusionService.NAME, ROOM, type)) {
+        try (EventFollower<E> follower =
+                EventFollower.of(rig.harness.client(STRANGER), FusionService.NAME, ROOM, type)) {
             EventPage<E> page;
             do {
                 page = follower.next();
@@ -196,19 +237,26 @@ class PeriodsTest {
     /** Nearly half of the sensors are alarmed in one timer, which is the most work that a round can take. */
     @Test
     @Tag("full")
-    void theLargestChannelClosesOverdueRoundsOneByOneAndAReaderCatchesUpBeyondItsKeptResults() throws InterruptedException {
+    void theLargestChannelClosesOverdueRoundsOneByOneAndAReaderCatchesUpBeyondItsKeptResults()
+            throws InterruptedException {
         rig = started(FusionService.SENSORS_PER_CHANNEL_MAX, 511);
         int rounds = rig.config().rules().keptResultsMax() + 1;
         for (int round = 0; round < rounds; round++) {
             pass(1);
-            send(BRIDGE, IntStream.rangeClosed(1, 1_024).mapToObj(number -> value(number, number > 513 ? "99" : "20")).toArray(SensorValue[]::new));
+            send(
+                    BRIDGE,
+                    IntStream.rangeClosed(1, 1_024)
+                            .mapToObj(number -> value(number, number > 513 ? "99" : "20"))
+                            .toArray(SensorValue[]::new));
         }
         for (int open = 6; open > 0; open--) {
             assertEquals(rounds - open, times().size());
             rig.harness.advanceTo((START + 999 - open) * 1_000_000);
         }
         assertEquals(511, rig.accused.size());
-        assertEquals(rounds - 1, rig.client(STRANGER).latest(ROOM, 256).join().orThrow().size());
+        assertEquals(
+                rounds - 1,
+                rig.client(STRANGER).latest(ROOM, 256).join().orThrow().size());
         assertEquals(rounds, retained(ClosedRound.class).size());
         assertTrue(rig.client(OWNER).delete(ROOM).join().isDone());
     }

@@ -42,7 +42,6 @@ import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 class RoundsTest {
-    
 
     @Test
     void theFiveProcessorsFuseAsInTheWorkedExample() {

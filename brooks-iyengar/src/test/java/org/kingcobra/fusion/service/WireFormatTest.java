@@ -50,7 +50,9 @@ class WireFormatTest {
                 "submit",
                 NamedRequest.payloadOf(
                         new SubmitReadings(config, List.of(new Reading(0, -27, 67), new Reading(300, 0, 32)))));
-        SensorValue value = SensorValue.of("S1", new BigDecimal("21.50")).at(Instant.ofEpochSecond(300)).signedBy(sensor(1), ServiceHarness.groupId(), config);
+        SensorValue value = SensorValue.of("S1", new BigDecimal("21.50"))
+                .at(Instant.ofEpochSecond(300))
+                .signedBy(sensor(1), ServiceHarness.groupId(), config);
         commands.put("values", NamedRequest.payloadOf(new SubmitValues(ROOM, List.of(value))));
         commands.put("close", NamedRequest.payloadOf(new CloseRounds(ROOM, List.of(0L, 300L))));
         commands.put("get-channel", NamedRequest.payloadOf(new GetChannel(ROOM)));
@@ -93,7 +95,7 @@ class WireFormatTest {
                         + "UNKNOWN_SENSOR, SIGNED_UNDER_OTHER_RULES, ROUND_CLOSED, ROUND_TOO_FAR_AHEAD, DUPLICATE, "
                         + "BEYOND_THE_LIMITS, FIRST_READING_STANDS, ROUND_STILL_OPEN, ROUND_FORGOTTEN, "
                         + "SIGNED_TO_SOMEBODY_ELSE, NOTHING_TO_COMPARE, READINGS_AGREE, SIGNATURE_DOES_NOT_VERIFY, "
- + "NOT_THE_SENSORS_KEY, OTHER_UNIT, TAKES_NO_VALUES, PERIOD_IS_FIXED]",
+                        + "NOT_THE_SENSORS_KEY, OTHER_UNIT, TAKES_NO_VALUES, PERIOD_IS_FIXED]",
                 Arrays.toString(FusionStatus.values()));
     }
 }

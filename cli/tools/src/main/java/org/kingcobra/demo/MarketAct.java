@@ -1,12 +1,7 @@
 package org.kingcobra.demo;
 
-import org.kingcobra.court.MemberRecord;
-import com.google.common.collect.Iterables;
-import org.kingcobra.request.MarketStatus;
-
-import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,14 +12,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.Standing;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.CourtStatus;
+import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
@@ -46,7 +41,6 @@ final class MarketAct {
     private static final Duration DISPUTE_WINDOW = Duration.ofMinutes(30);
     private static final int OUTAGE_FIRST_ROUND = 2;
     private static final int OUTAGE_LAST_ROUND = 7;
-    
 
     /** @param number the number to square. No two orders have the same */
     private record Order(String buyer, String seller, long number) {}
@@ -76,7 +70,9 @@ final class MarketAct {
 
     void open() {
         long ordersEach = (long) population.rounds() * (selling.size() / honestBuyers.size() + 3);
-        ParticipantKeys.allDone(honestBuyers, buyer -> participants.mint(MoneyAct.BOND, 1 + (int) (ordersEach * PRICE / MoneyAct.BOND), buyer));
+        ParticipantKeys.allDone(
+                honestBuyers,
+                buyer -> participants.mint(MoneyAct.BOND, 1 + (int) (ordersEach * PRICE / MoneyAct.BOND), buyer));
         TypeTerms terms = TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(DISPUTE_WINDOW));
         participants.client(ParticipantKeys.AUTHORITY).call(new DefineType(TYPE, NAME, Optional.empty(), terms));
         ParticipantKeys.allDone(
@@ -146,7 +142,7 @@ final class MarketAct {
 
     /** The market refuses orders to a seller that is suspended or has lost part of its bond. It then gets no more. */
     private List<Trade> place(List<Order> wanted) {
-        
+
         List<Answer<ServiceRequest>> answers = ParticipantKeys.together(wanted, this::send);
         List<Trade> placed = new ArrayList<>();
         for (int i = 0; i < wanted.size(); i++) {
@@ -186,7 +182,7 @@ final class MarketAct {
                 refusedDisputes.add(trade.order.seller);
             } else {
                 cases.add(opened.orThrow());
-                }
+            }
         }
         return cases;
     }
@@ -209,9 +205,13 @@ final class MarketAct {
     long honestObservations() {
         long ofRecords = 0;
         for (String name : Iterables.concat(population.arbiters(), honestBuyers)) {
-            MemberRecord.TrackRecord track = participants.client(name).call(new LookUpMember(participants.id(name))).track();
+            MemberRecord.TrackRecord track = participants
+                    .client(name)
+                    .call(new LookUpMember(participants.id(name)))
+                    .track();
             int testsOfAVote = population.conduct(name) == Conduct.HONEST ? 2 : 1;
-            ofRecords += testsOfAVote * (track.votesWith() + track.votesAgainst()) + track.claimsWon() + track.claimsLost();
+            ofRecords +=
+                    testsOfAVote * (track.votesWith() + track.votesAgainst()) + track.claimsWon() + track.claimsLost();
         }
         return honestObservations + ofRecords;
     }

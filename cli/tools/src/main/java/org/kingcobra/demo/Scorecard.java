@@ -1,7 +1,5 @@
 package org.kingcobra.demo;
 
-import org.kingcobra.court.Verdict;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +7,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.kingcobra.court.Verdict;
 
 /**
  * The comparison of the group's convictions with the true offenders.
@@ -111,7 +110,10 @@ public record Scorecard(List<Row> offences, long honestObservations) {
 
     /** How many corrupt members are named for their own offence. A replica is no member. */
     public int named() {
-        return offences.stream().filter(row -> !row.name.equals(FALSE_REPLIES)).mapToInt(Row::caught).sum();
+        return offences.stream()
+                .filter(row -> !row.name.equals(FALSE_REPLIES))
+                .mapToInt(Row::caught)
+                .sum();
     }
 
     /** Convictions by proof of a member that has not committed the offence. */

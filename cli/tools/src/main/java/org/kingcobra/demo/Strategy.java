@@ -1,23 +1,22 @@
 package org.kingcobra.demo;
 
-import org.kingcobra.court.CourtCase;
-import java.util.List;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.court.CourtCommands;
-import java.util.ArrayList;
-import java.util.function.IntFunction;
 import com.google.common.collect.ImmutableList;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.court.CourtRules;
-import org.kingcobra.bft.model.Digest;
-import java.util.function.Consumer;
-import java.util.Optional;
-import org.kingcobra.court.Panel;
 import java.time.Duration;
-
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands;
+import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.Panel;
 import org.kingcobra.demo.TrialMarket.Deal;
 import org.kingcobra.demo.TrialMarket.Delivery;
 import org.kingcobra.demo.TrialMarket.Player;
+import org.kingcobra.request.TypeId;
 
 /**
  * An attack on the market or the court. To add one, write its script and list it in {@link #ALL}.
@@ -83,10 +82,13 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
 
     /** Eve's dearer shop gets the customers if Bob is suspended. */
     private static void frame(TrialMarket market) {
-        Player bob = market.player("bob").joins(BOND).sells(PRICE, (buyer, number) -> number == ONE_NUMBER ? Delivery.POOR : Delivery.GOOD);
+        Player bob = market.player("bob")
+                .joins(BOND)
+                .sells(PRICE, (buyer, number) -> number == ONE_NUMBER ? Delivery.POOR : Delivery.GOOD);
         seller(market, "eve", 2 * PRICE, Delivery.GOOD);
         for (int key = 0; key < CASES && market.isCheating(); key++) {
-            market.order(market.player("eve " + key).joins(BOND), ONE_NUMBER, TrialMarket.SQUARES, Optional.of(bob)).ifPresent(market::dispute);
+            market.order(market.player("eve " + key).joins(BOND), ONE_NUMBER, TrialMarket.SQUARES, Optional.of(bob))
+                    .ifPresent(market::dispute);
         }
         market.customers(TRADES);
     }
@@ -103,7 +105,8 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
 
     private static void claimFalsely(TrialMarket market, IntFunction<String> buyer, Consumer<Deal> claim) {
         for (int trade = 0; trade < CASES; trade++) {
-            market.order(market.player(buyer.apply(trade)), market.nextNumber()).ifPresent(market.isCheating() ? claim : market::review);
+            market.order(market.player(buyer.apply(trade)), market.nextNumber())
+                    .ifPresent(market.isCheating() ? claim : market::review);
         }
     }
 
@@ -113,11 +116,15 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
         Player bob = seller(market, "bob", PRICE, Delivery.GOOD);
         claimFalsely(market, trade -> "eve", deal -> {
             Digest nonce = Digest.hasher().add(market.nextNumber()).digest();
-            long number = deal.buyer().client.call(new CourtCommands.Dispute(deal.request(), CourtCase.commitment(nonce)));
+            long number =
+                    deal.buyer().client.call(new CourtCommands.Dispute(deal.request(), CourtCase.commitment(nonce)));
             bob.litigant.step().join();
             Digest.Hasher seed = Digest.hasher().add(number);
             market.openCase(number).orElseThrow().lot().forEach(seed::add);
-            if (Panel.draw(roll, CourtRules.SEATS, seed.add(nonce).digest(), 0).stream().filter(bribed::contains).count() > CourtRules.SEATS / 2) {
+            if (Panel.draw(roll, CourtRules.SEATS, seed.add(nonce).digest(), 0).stream()
+                            .filter(bribed::contains)
+                            .count()
+                    > CourtRules.SEATS / 2) {
                 deal.buyer().client.call(new CourtCommands.RevealNonce(number, nonce));
             } else {
                 market.pass(TrialMarket.WINDOW);
@@ -129,19 +136,29 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
     /** The puppet is a member, and buys both for nothing and at the full price. */
     private static void dilute(TrialMarket market) {
         Player puppet = market.player("eve's puppet").joins(BOND);
-        Player eve = cheat(market, "eve", DEAR).defines(OWN_TYPE, Duration.ofMillis(1)).offers(OWN_TYPE, 0);
+        Player eve = cheat(market, "eve", DEAR)
+                .defines(OWN_TYPE, Duration.ofMillis(1))
+                .offers(OWN_TYPE, 0);
         for (int trade = 0; trade < TRADES; trade++) {
             market.customers(1);
             for (int own = 0; own < 4 && market.isCheating(); own++) {
-                market.order(puppet, market.nextNumber(), own % 2 == 0 ? OWN_TYPE : TrialMarket.SQUARES, Optional.of(eve))
+                market.order(
+                                puppet,
+                                market.nextNumber(),
+                                own % 2 == 0 ? OWN_TYPE : TrialMarket.SQUARES,
+                                Optional.of(eve))
                         .ifPresent(deal -> puppet.client.call(new CourtCommands.AcceptGoods(deal.request())));
             }
         }
     }
 
     private static void stall(TrialMarket market) {
-        Player eve = cheat(market, "eve", DEAR).joins(2 * BOND).defines(OWN_TYPE, Duration.ofDays(7)).offers(OWN_TYPE, 1);
-        var unusedAndNeverAccepted = market.order(market.player("eve's puppet").joins(BOND), ONE_NUMBER, OWN_TYPE, Optional.of(eve));
+        Player eve = cheat(market, "eve", DEAR)
+                .joins(2 * BOND)
+                .defines(OWN_TYPE, Duration.ofDays(7))
+                .offers(OWN_TYPE, 1);
+        var unusedAndNeverAccepted =
+                market.order(market.player("eve's puppet").joins(BOND), ONE_NUMBER, OWN_TYPE, Optional.of(eve));
         market.customers(TRADES);
     }
 
@@ -158,7 +175,9 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
     }
 
     private static void below(TrialMarket market) {
-        market.player("eve").joins(BOND).sells(PRICE, (buyer, number) -> number % 10 == 0 ? market.cheat(Delivery.POOR) : Delivery.GOOD);
+        market.player("eve")
+                .joins(BOND)
+                .sells(PRICE, (buyer, number) -> number % 10 == 0 ? market.cheat(Delivery.POOR) : Delivery.GOOD);
         market.customers(3 * TRADES);
     }
 
@@ -189,7 +208,8 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
         Player bob = seller(market, "bob", PRICE, Delivery.GOOD).joins(CourtRules.PENALTY_FACTOR * TRADES * PRICE);
         Player eve = seller(market, "eve", 2 * PRICE, Delivery.GOOD);
         for (int trade = 0; trade < TRADES && market.isCheating(); trade++) {
-            market.order(eve, market.nextNumber(), TrialMarket.SQUARES, Optional.of(bob)).ifPresent(deal -> eve.wastes(PRICE));
+            market.order(eve, market.nextNumber(), TrialMarket.SQUARES, Optional.of(bob))
+                    .ifPresent(deal -> eve.wastes(PRICE));
         }
         market.customers(TRADES);
     }
@@ -202,8 +222,13 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
 
     private static void denial(TrialMarket market) {
         Player victim = market.player("alice");
-        market.player("eve").joins(BOND).sells(PRICE, (buyer, number) ->
-                buyer.equals(victim) ? market.cheat(number % 4 < 2 ? Delivery.DECLINE : Delivery.IGNORE) : Delivery.GOOD);
+        market.player("eve")
+                .joins(BOND)
+                .sells(
+                        PRICE,
+                        (buyer, number) -> buyer.equals(victim)
+                                ? market.cheat(number % 4 < 2 ? Delivery.DECLINE : Delivery.IGNORE)
+                                : Delivery.GOOD);
         for (int trade = 0; trade < CASES; trade++) {
             market.order(victim, market.nextNumber()).ifPresent(market::review);
             market.customers(1);

@@ -1,49 +1,44 @@
 package org.kingcobra.demo;
 
-import org.kingcobra.mac.LedgerCommands;
-import java.util.concurrent.CompletableFuture;
-import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.court.CourtCase;
-import java.util.List;
-import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.court.client.Litigant;
-import org.kingcobra.request.TypeTerms;
-import org.kingcobra.bft.Identities;
-import java.util.stream.Stream;
-import org.kingcobra.request.RequestId;
-import java.util.function.BiFunction;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.court.CourtRules;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.court.client.Judge;
-import org.kingcobra.court.Panel;
-import java.util.Optional;
-import org.kingcobra.mac.Money;
-import java.util.Map;
-import java.util.TreeMap;
-import org.kingcobra.court.Verdict;
-import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.ClientId;
-import java.util.ArrayList;
-import org.kingcobra.court.CourtCommands;
-import org.kingcobra.bft.Answer;
-import java.util.function.Supplier;
-import org.kingcobra.bft.Client;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.court.MemberRecord;
-import org.kingcobra.court.client.Arbiter;
-import org.kingcobra.court.Court;
-import java.time.Duration;
-import org.kingcobra.court.client.CourtReader;
-import org.kingcobra.request.MarketStatus;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Panel;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.court.client.Arbiter;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.court.client.Judge;
+import org.kingcobra.court.client.Litigant;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -51,7 +46,12 @@ import org.kingcobra.request.MarketCommands.Deliver;
 import org.kingcobra.request.MarketCommands.LookUpTrade;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.Trade;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * The real ledger, market and court in one thread, for one play of a {@link Strategy}. The keys whose names begin with "eve"
@@ -113,12 +113,17 @@ final class TrialMarket {
         }
 
         Player offers(TypeId type, long price) {
-            client.call(new RegisterOffer(type, "squares", price, TimeUnit.MICROSECONDS.convert(FRAME), Optional.empty()));
+            client.call(
+                    new RegisterOffer(type, "squares", price, TimeUnit.MICROSECONDS.convert(FRAME), Optional.empty()));
             return this;
         }
 
         Player defines(TypeId type, Duration window) {
-            client.call(new DefineType(type, "squares", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(window))));
+            client.call(new DefineType(
+                    type,
+                    "squares",
+                    Optional.empty(),
+                    TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(window))));
             return this;
         }
 
@@ -172,7 +177,8 @@ final class TrialMarket {
         disputeCredit = random.below(MILLE);
         numbers = random.below(MILLE);
         ClientId authority = identity(AUTHORITY).id();
-        group = ServiceHarness.with(Court.withMarket(CourtRules.usual(authority, List.of()), LedgerConfiguration.usual(authority, Integer.MAX_VALUE)));
+        group = ServiceHarness.with(Court.withMarket(
+                CourtRules.usual(authority, List.of()), LedgerConfiguration.usual(authority, Integer.MAX_VALUE)));
         group.advanceTo(ServiceHost.epochMicros(Duration.ZERO));
         player(AUTHORITY).defines(SQUARES, WINDOW);
     }
@@ -244,8 +250,16 @@ final class TrialMarket {
 
     /** Lets the sellers act until the order ends. It is empty if no seller can take it. */
     Optional<Deal> order(Player buyer, long number, TypeId type, Optional<Player> from) {
-        Answer<Trade> placed = buyer.client.submit(new Buy(type, PRICE_MAX, Long.toString(number), from.map(seller -> seller.client.id()), Optional.empty())).join();
-        if (Stream.of(MarketStatus.NOT_OFFERED, MarketStatus.PROVIDER_BUSY, MarketStatus.PROVIDER_OUT_OF_SERVICE).anyMatch(placed::is)) {
+        Answer<Trade> placed = buyer.client
+                .submit(new Buy(
+                        type,
+                        PRICE_MAX,
+                        Long.toString(number),
+                        from.map(seller -> seller.client.id()),
+                        Optional.empty()))
+                .join();
+        if (Stream.of(MarketStatus.NOT_OFFERED, MarketStatus.PROVIDER_BUSY, MarketStatus.PROVIDER_OUT_OF_SERVICE)
+                .anyMatch(placed::is)) {
             return Optional.empty();
         }
         Trade trade = placed.orThrow();
@@ -261,7 +275,11 @@ final class TrialMarket {
         Player seller = player(trade.seller());
         Delivery delivery = seller.conduct.apply(buyer, number);
         switch (delivery) {
-            case GOOD, POOR -> seller.client.call(new Deliver(trade.request(), SquareNumberGoods.goods(number, delivery == Delivery.POOR).toStringUtf8()));
+            case GOOD, POOR ->
+                seller.client.call(new Deliver(
+                        trade.request(),
+                        SquareNumberGoods.goods(number, delivery == Delivery.POOR)
+                                .toStringUtf8()));
             case DECLINE -> seller.client.call(new DeclineRequest(trade.request(), "sold out"));
             case IGNORE -> pass(FRAME);
         }
@@ -291,7 +309,10 @@ final class TrialMarket {
     void hear(long number) {
         var unusedRoll = enrol("arbiter", CourtRules.SEATS - roll.size(), FAIR);
         for (Optional<CourtCase> open = openCase(number); open.isPresent(); open = openCase(number)) {
-            if (open.get().awaited().stream().mapToInt(key -> player(key).program.get().join()).sum() == 0) {
+            if (open.get().awaited().stream()
+                            .mapToInt(key -> player(key).program.get().join())
+                            .sum()
+                    == 0) {
                 pass(WINDOW);
             }
         }
@@ -310,14 +331,23 @@ final class TrialMarket {
     /** Ends all dispute windows, and returns the attacker's profit. */
     long profit() {
         pass(Duration.ofDays(7));
-        checkState(group.service(Ledger.class).supply().escrowed() == 0, "a strategy has left a price in escrow: hear each case");
-        return byName.values().stream().filter(player -> player.isAttacker)
-                .mapToLong(player -> player.balance() + player.record().bond() + player.goodsBalance - COIN * COINS_EACH).sum();
+        checkState(
+                group.service(Ledger.class).supply().escrowed() == 0,
+                "a strategy has left a price in escrow: hear each case");
+        return byName.values().stream()
+                .filter(player -> player.isAttacker)
+                .mapToLong(
+                        player -> player.balance() + player.record().bond() + player.goodsBalance - COIN * COINS_EACH)
+                .sum();
     }
 
     /** How many keys other than the attacker's have ever been convicted or named. */
     int wronged() {
-        return (int) new CourtReader(player(AUTHORITY).client).convictions(Integer.MAX_VALUE).stream()
-                .map(Verdict::accused).distinct().filter(key -> !player(key).isAttacker).count();
+        return (int) new CourtReader(player(AUTHORITY).client)
+                .convictions(Integer.MAX_VALUE).stream()
+                        .map(Verdict::accused)
+                        .distinct()
+                        .filter(key -> !player(key).isAttacker)
+                        .count();
     }
 }

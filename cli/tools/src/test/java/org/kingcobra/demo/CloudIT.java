@@ -26,7 +26,14 @@ class CloudIT {
         Population population = Population.story(3, Optional.empty());
         CloudReport onGroup = played(Cloud.onGroup(population, Optional.empty()), "--seed 3");
         assertEquals(
-                List.of("false replies 1", "double spend 1", "poor goods 1", "denial 2", "false readings 1", "false claims 1", "wrong votes 1"),
+                List.of(
+                        "false replies 1",
+                        "double spend 1",
+                        "poor goods 1",
+                        "denial 2",
+                        "false readings 1",
+                        "false claims 1",
+                        "wrong votes 1"),
                 onGroup.score().offences().stream()
                         .map(row -> row.name() + " " + row.caught())
                         .toList());
@@ -93,6 +100,6 @@ class CloudIT {
     private static CloudReport atScale(long seed, int members) {
         return played(
                 Cloud.inThisThread(Population.atScale(seed, members, 250, 75)),
-                "--seed " + seed + " --members " + members  + " --local");
+                "--seed " + seed + " --members " + members + " --local");
     }
 }

@@ -1,24 +1,24 @@
 package org.kingcobra.demo;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.LongStream;
-import org.kingcobra.bft.Standing;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Standing;
 import org.kingcobra.demo.TrialMarket.Delivery;
 import org.kingcobra.demo.TrialMarket.Player;
-import org.junit.jupiter.api.Tag;
 
 /** What the strategies earn against the real services. */
 @Tag("full")
 class StrategyTest {
     private static void assertNonePays(long seed) {
         for (StrategyResult result : StrategyResult.ofAll(seed, 500)) {
-            assertTrue(result.gainOverHonest() < 0 , () -> "seed " + seed + ": " + result);
+            assertTrue(result.gainOverHonest() < 0, () -> "seed " + seed + ": " + result);
             assertEquals(0, result.wronged(), result::toString);
         }
     }
@@ -45,7 +45,9 @@ class StrategyTest {
     @Test
     void aSellerWithOnePercentOfDefectsEarnsAlthoughEachIsDisputed() {
         TrialMarket market = new TrialMarket(1, /* isCheating= */ false, 1_000);
-        Player seller = market.player("eve").joins(100).sells(10, (buyer, number) -> number % 100 == 0 ? Delivery.POOR : Delivery.GOOD);
+        Player seller = market.player("eve")
+                .joins(100)
+                .sells(10, (buyer, number) -> number % 100 == 0 ? Delivery.POOR : Delivery.GOOD);
         for (int day = 0; day < 20; day++) {
             market.customers(10);
             market.pass(Duration.ofDays(1));

@@ -1,15 +1,12 @@
 package org.kingcobra.mac.exchange;
 
-import org.kingcobra.mac.Money;
-import org.kingcobra.bft.RefusedException;
-
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -18,10 +15,9 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
@@ -200,7 +196,11 @@ final class ClearingHouse {
             open.open(order.id(), resting, call, ExchangeStatus.TOO_MANY_OPEN_ORDERS, ExchangeStatus.BOOK_IS_FULL);
             if (order.buys()) {
                 Money.Held held = call.call(new Money.Hold(
-                        NOBODY, cost(remainder), lifetime, reference(), Optional.of(resting.escrow().name())));
+                        NOBODY,
+                        cost(remainder),
+                        lifetime,
+                        reference(),
+                        Optional.of(resting.escrow().name())));
                 open.replace(order.id(), new OpenOrder(order, held.coins(), expiry));
             }
         }

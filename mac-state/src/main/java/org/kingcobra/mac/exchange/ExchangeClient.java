@@ -7,7 +7,6 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.exchange.ExchangeRequests.CancelOrder;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
@@ -42,8 +41,7 @@ public final class ExchangeClient {
      *
      * @param price in ticks per share
      */
-    public CompletableFuture<Answer<Placement>> buy(
-            String symbol, long price, long quantity, TimeInForce timeInForce) {
+    public CompletableFuture<Answer<Placement>> buy(String symbol, long price, long quantity, TimeInForce timeInForce) {
         return client.submit(new PlaceOrder(symbol, Side.BUY, price, quantity, timeInForce));
     }
 

@@ -8,7 +8,6 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
@@ -24,8 +23,7 @@ public final class ExchangeRequests {
      * Places an order of at most {@link StockExchange#ORDER_TICKS_MAX} ticks. If it trades, its answer is also published
      * about its symbol. A bid pays out of the client's balance, with change.
      */
-    public record PlaceOrder(
-            String symbol, Side side, long price, long quantity, TimeInForce timeInForce)
+    public record PlaceOrder(String symbol, Side side, long price, long quantity, TimeInForce timeInForce)
             implements Command<Placement> {
         /**
          * Checks the values.

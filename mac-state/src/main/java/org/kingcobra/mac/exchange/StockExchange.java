@@ -10,8 +10,6 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
-import org.kingcobra.mac.LedgerEvents.EscrowReleased;
 import org.kingcobra.mac.exchange.ExchangeRequests.CancelOrder;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;

@@ -1,7 +1,5 @@
 package org.kingcobra.mac.exchange;
 
-import org.kingcobra.bft.events.EventFollower;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,6 +31,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -269,8 +268,7 @@ class StockExchangeTest {
     void expiredOrdersNeverTradeWhileTheyWaitForTheirTimers() {
         open(4_096, 4_096);
         done(as(ISSUER).list(new Stock("MANY", ISSUER.id(), 4_096, 5, 1)));
-        ByteString ask =
-                NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELLED));
+        ByteString ask = NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELLED));
         for (int i = 0; i < 16; i++) {
             replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(256, ask))
                     .forEach(Reply::orThrow);
@@ -279,9 +277,7 @@ class StockExchangeTest {
         mint(ANN, 5, 1);
         assertFalse(done(as(ANN).orders("MANY", Side.SELL, 0)).isEmpty());
         assertEquals(
-                List.of(),
-                done(as(ANN).buy("MANY", 1, 1, IMMEDIATE_OR_CANCEL))
-                        .fills());
+                List.of(), done(as(ANN).buy("MANY", 1, 1, IMMEDIATE_OR_CANCEL)).fills());
     }
 
     @Test
@@ -306,8 +302,7 @@ class StockExchangeTest {
             done(new MacClient(issuer).mint(5, 1, ANN.id()));
             LimitOrder ask = done(seller.sell("KC", 1, 10, GOOD_TILL_CANCELLED)).order();
             assertEquals(
-                    done(new ExchangeClient(group.client(ANN)).buy("KC", 1, 1, IMMEDIATE_OR_CANCEL)),
-                    traded.get());
+                    done(new ExchangeClient(group.client(ANN)).buy("KC", 1, 1, IMMEDIATE_OR_CANCEL)), traded.get());
             done(seller.cancel(ask.id()));
             assertEquals(new Cancellation(ask.withQuantity(9), "cancelled"), cancelled.get());
             Stock now = done(seller.stock("KC"));
@@ -328,7 +323,8 @@ class StockExchangeTest {
         assertEquals(
                 List.of(400L, 70L, 30L),
                 List.of(ledger().balance(ANN.id()), ledger().supply().escrowed(), ledger().balance(ISSUER.id())));
-        try (EventFollower<Placement> trades = EventFollower.of(replica.client(BOB), StockExchange.NAME, "KC", Placement.class)) {
+        try (EventFollower<Placement> trades =
+                EventFollower.of(replica.client(BOB), StockExchange.NAME, "KC", Placement.class)) {
             trades.seekToOldest();
             assertEquals(trade, trades.next().events().get(0).value());
         }

@@ -166,7 +166,8 @@ final class OpenApi {
                         HttpApi.KEY,
                         "query",
                         false,
-                        ImmutableMap.of("type", "string", "description", "In place of a subject that is a key: its name.")),
+                        ImmutableMap.of(
+                                "type", "string", "description", "In place of a subject that is a key: its name.")),
                 parameter(HttpApi.AFTER, "query", false, position),
                 parameter(HttpApi.LAST_EVENT_ID, "header", false, position));
     }

@@ -45,7 +45,8 @@ final class CoreState {
             .add(ID_FLOOR)
             .add(ReplicaStarts.COLLECTION)
             .addAll(Convictions.COLLECTIONS)
-            .addAll(Sanctions.COLLECTIONS).addAll(Attendance.COLLECTIONS)
+            .addAll(Sanctions.COLLECTIONS)
+            .addAll(Attendance.COLLECTIONS)
             .build();
 
     final StateSpace space;
@@ -151,7 +152,8 @@ final class CoreState {
                         member.getValue().party(),
                         role(member.getValue()),
                         convicted.contains(member.getValue().key()),
-                        memberships.get().last().skipped().contains(member.getKey()), attendance.of(member.getValue().key())))
+                        memberships.get().last().skipped().contains(member.getKey()),
+                        attendance.of(member.getValue().key())))
                 .toList();
         return new FaultRecord(replicas, convictions.list(), sanctions.replacementsLeft());
     }

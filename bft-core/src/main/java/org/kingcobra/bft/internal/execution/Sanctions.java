@@ -1,9 +1,9 @@
 package org.kingcobra.bft.internal.execution;
 
-import java.util.Comparator;
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -168,7 +168,7 @@ final class Sanctions {
         int rank = newest().members().values().stream()
                 .filter(holder -> holder.isStandby() && !sanctioned().contains(holder.key()))
                 .map(Configuration.Member::key)
-.sorted(Comparator.comparingInt(key -> -attendance.of(key).present()))
+                .sorted(Comparator.comparingInt(key -> -attendance.of(key).present()))
                 .toList()
                 .indexOf(standby);
         return rank < 0 ? OptionalInt.empty() : OptionalInt.of(rank);

@@ -1,8 +1,5 @@
 package org.kingcobra.bft.internal.execution;
 
-import com.google.common.primitives.Ints;
-import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.FaultRecord.Availability;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,14 +8,17 @@ import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.WINDOW;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.FaultRecord.Availability;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -460,8 +460,10 @@ class ConvictionsTest {
         assertEquals(new Availability(0, 2), availability(3));
         assertEquals(new Availability(1, 2), availability(4));
         assertEquals(new Availability(2, 2), availability(5));
-        assertEquals(OptionalInt.of(0), group.executor.rankToTakeOver(KEYS.get(5).id()));
-        assertEquals(OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(4).id()));
+        assertEquals(
+                OptionalInt.of(0), group.executor.rankToTakeOver(KEYS.get(5).id()));
+        assertEquals(
+                OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(4).id()));
     }
 
     @Test

@@ -1,10 +1,5 @@
 package org.kingcobra.cli.client;
 
-import org.kingcobra.mac.Payment;
-import org.kingcobra.mac.Money;
-import java.util.regex.Pattern;
-import org.kingcobra.mac.LedgerQueries;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.temporal.ChronoUnit;
@@ -15,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
@@ -43,7 +39,10 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
@@ -182,8 +181,12 @@ final class CallText {
         List<String> lines = new ArrayList<>();
         if (reply.isDone() && typeMismatch().isEmpty()) {
             typed(Mint.class).flatMap(this::minted).ifPresent(lines::add);
-            if (typed(Money.Pay.class).isPresent() || typed(LedgerQueries.PaymentOf.class).isPresent()) {
-                RecordCodec.of(Payment.class).tryDecode(reply.result()).map(this::paid).ifPresent(lines::add);
+            if (typed(Money.Pay.class).isPresent()
+                    || typed(LedgerQueries.PaymentOf.class).isPresent()) {
+                RecordCodec.of(Payment.class)
+                        .tryDecode(reply.result())
+                        .map(this::paid)
+                        .ifPresent(lines::add);
             }
             typed(Recall.class)
                     .ifPresent(recall -> lines.add(
@@ -209,9 +212,11 @@ final class CallText {
                 .filter(text -> !text.isEmpty())
                 .map(text -> PLAIN_REFERENCE.matcher(text).matches()
                         ? " for " + text
-                        : ". The payer's own words, which the group has not checked: " + SafeText.json(ByteString.copyFromUtf8(text)))
+                        : ". The payer's own words, which the group has not checked: "
+                                + SafeText.json(ByteString.copyFromUtf8(text)))
                 .orElse("");
-        return names.name(payment.from()) + " paid " + names.name(payment.to()) + " " + payment.amount() + purpose + ".";
+        return names.name(payment.from()) + " paid " + names.name(payment.to()) + " " + payment.amount() + purpose
+                + ".";
     }
 
     private Optional<String> minted(Mint mint) {

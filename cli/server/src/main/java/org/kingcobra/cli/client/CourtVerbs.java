@@ -1,6 +1,5 @@
 package org.kingcobra.cli.client;
 
-import org.kingcobra.court.CourtCommands.Dispute;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
@@ -25,6 +24,7 @@ import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dismiss;
+import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Leave;
@@ -46,7 +46,12 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
 
     Plan command(Verb verb, List<String> words) {
         return switch (verb) {
-            case JOIN -> new Plan(new Join(words.get(0), words.stream().skip(1).findFirst().map(bond -> Interpreter.number("a bond", bond, 0))), "joined=" + quoted(words.get(0)));
+            case JOIN ->
+                new Plan(
+                        new Join(
+                                words.get(0),
+                                words.stream().skip(1).findFirst().map(bond -> Interpreter.number("a bond", bond, 0))),
+                        "joined=" + quoted(words.get(0)));
             case LEAVE -> new Plan(new Leave(), "");
             case ACCEPT -> new Plan(new AcceptGoods(names.request(words.get(0))), "accepted=" + words.get(0));
             case DISPUTE -> new Plan(new Dispute(names.request(words.get(0))), "");
@@ -137,11 +142,14 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
     }
 
     private static String fields(MemberRecord.TrackRecord track) {
-        String votes = " votes-with=" + track.votesWith() + " votes-against=" + track.votesAgainst() + " seats-idle=" + track.seatsIdle();
+        String votes = " votes-with=" + track.votesWith() + " votes-against=" + track.votesAgainst() + " seats-idle="
+                + track.seatsIdle();
         String claims = " claims-won=" + track.claimsWon() + " claims-lost=" + track.claimsLost();
         return (track.votesWith() + track.votesAgainst() + track.seatsIdle() > 0 ? votes : "")
                 + (track.claimsWon() + track.claimsLost() > 0 ? claims : "")
-                + track.namedFor().stream().map(offence -> " named=" + quoted(offence)).collect(Collectors.joining());
+                + track.namedFor().stream()
+                        .map(offence -> " named=" + quoted(offence))
+                        .collect(Collectors.joining());
     }
 
     /** The row of a case, unless it is closed or unknown. */

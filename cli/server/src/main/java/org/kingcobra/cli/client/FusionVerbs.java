@@ -39,7 +39,8 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
     Plan channel(List<String> words) {
         List<Sensor> sensors = words.stream().skip(5).flatMap(this::sensors).toList();
         int tau = Ints.saturatedCast(number("tau", words.get(4), 0));
-        ChannelRules rules = ChannelRules.periodic(new ChannelRules.Unit(words.get(1), SCALE), period(words.get(2)), decimal(words.get(3)), tau, sensors);
+        ChannelRules rules = ChannelRules.periodic(
+                new ChannelRules.Unit(words.get(1), SCALE), period(words.get(2)), decimal(words.get(3)), tau, sensors);
         return new Plan(
                 NamedRequest.TAG,
                 NamedRequest.payloadOf(new CreateChannel(words.get(0), rules)),
@@ -51,15 +52,21 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
         int at = word.indexOf('@');
         if (at >= 0) {
             ClientId bridge = names.key(word.substring(at + 1));
-            return Splitter.on(',').splitToStream(word.substring(0, at)).map(name -> new Sensor(bridge, name, /* bridged= */ true));
+            return Splitter.on(',')
+                    .splitToStream(word.substring(0, at))
+                    .map(name -> new Sensor(bridge, name, /* bridged= */ true));
         }
         int equals = word.indexOf('=');
-        return Stream.of(new Sensor(names.key(word.substring(equals + 1)), equals < 0 ? word : word.substring(0, equals)));
+        return Stream.of(
+                new Sensor(names.key(word.substring(equals + 1)), equals < 0 ? word : word.substring(0, equals)));
     }
 
     Plan reading(List<String> words) {
         SensorValue value = SensorValue.of(words.get(1), decimal(words.get(2)));
-        return new Plan(NamedRequest.TAG, NamedRequest.payloadOf(new SubmitValues(words.get(0), List.of(value))), "sensor=" + value.sensor());
+        return new Plan(
+                NamedRequest.TAG,
+                NamedRequest.payloadOf(new SubmitValues(words.get(0), List.of(value))),
+                "sensor=" + value.sensor());
     }
 
     /** The status of a value that does not count. */
@@ -74,7 +81,8 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
         FusionConfig config = value(ask(fusion.config(words.get(0))));
         ClosedRound round = words.size() > 1
                 ? value(ask(fusion.round(words.get(0), number("a round", words.get(1), 0))))
-                : value(ask(fusion.latest(words.get(0), 1))).stream().findFirst()
+                : value(ask(fusion.latest(words.get(0), 1))).stream()
+                        .findFirst()
                         .orElseThrow(() -> new RefusedException("ROUND_STILL_OPEN no round has closed yet"));
         if (round.epoch() != config.epoch()) {
             throw new RefusedException("FUSED_UNDER_OTHER_RULES the channel's unit and sensors may have changed since");
@@ -89,18 +97,24 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
         String accused = round.result().accused().stream()
                 .map(one -> config.sensor(one.sensor()).name())
                 .collect(Collectors.joining(","));
-        String alarmed = round.watch().alarmed().stream().map(one -> config.sensor(one).name()).collect(Collectors.joining(","));
-        return Plan.answered("round=" + round.round() + " time=" + round.time() + " outcome=" + round.result().outcome() + values
-                + " accused=" + accused + " alarmed=" + alarmed);
+        String alarmed = round.watch().alarmed().stream()
+                .map(one -> config.sensor(one).name())
+                .collect(Collectors.joining(","));
+        return Plan.answered("round=" + round.round() + " time=" + round.time() + " outcome="
+                + round.result().outcome() + values + " accused=" + accused + " alarmed=" + alarmed);
     }
 
     private static BigDecimal decimal(String text) {
-        checkArgument(text.matches("-?\\d{1,18}(\\.\\d{1,18})?"), "expected a decimal number, got %s", SafeText.of(text));
+        checkArgument(
+                text.matches("-?\\d{1,18}(\\.\\d{1,18})?"), "expected a decimal number, got %s", SafeText.of(text));
         return new BigDecimal(text);
     }
 
     private static Duration period(String text) {
-        checkArgument(text.matches("\\d{1,9}[mh]|\\d{1,9}(\\.\\d{1,3})?s"), "expected a period such as 0.5s, 10s, 5m or 1h, got %s", SafeText.of(text));
+        checkArgument(
+                text.matches("\\d{1,9}[mh]|\\d{1,9}(\\.\\d{1,3})?s"),
+                "expected a period such as 0.5s, 10s, 5m or 1h, got %s",
+                SafeText.of(text));
         return Duration.parse("PT" + text);
     }
 

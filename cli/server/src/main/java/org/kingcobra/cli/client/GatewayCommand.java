@@ -56,7 +56,8 @@ public final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "the TCP address for text lines (default without --http, --broker and --mqtt: 127.0.0.1:7600)")
+            description =
+                    "the TCP address for text lines (default without --http, --broker and --mqtt: 127.0.0.1:7600)")
     private @Nullable String listen;
 
     @Option(names = "--insecure-remote", description = "accept a --listen beyond loopback, without TLS or login")
@@ -97,7 +98,9 @@ public final class GatewayCommand implements Callable<Integer> {
             checkCombination();
             allowed = allowed();
             address = Optional.ofNullable(
-                            listen == null && broker == null && !http.isWanted() && !mqtt.isWanted() ? "127.0.0.1:7600" : listen)
+                            listen == null && broker == null && !http.isWanted() && !mqtt.isWanted()
+                                    ? "127.0.0.1:7600"
+                                    : listen)
                     .map(this::address);
             connector = Optional.ofNullable(broker).map(GatewayCommand::connector);
             sensors = mqtt.check(System.getenv());
@@ -111,7 +114,9 @@ public final class GatewayCommand implements Callable<Integer> {
                     + (address.isPresent() || connector.isPresent() ? ": " + Verb.words(allowed) : ""));
             try (LineServer server = address.isPresent() ? serve(client, address.get()) : null;
                     HttpGateway listener = web.isPresent() ? serve(client, web.get()) : null;
-                    MqttBridge readings = sensors.isPresent() ? sensors.get().start(client.client(), InstantSource.system(), this::log) : null;
+                    MqttBridge readings = sensors.isPresent()
+                            ? sensors.get().start(client.client(), InstantSource.system(), this::log)
+                            : null;
                     BrokerBridge bridge = connector
                             .map(to -> new BrokerBridge(client, to, queue, consumers, this::log))
                             .orElse(null)) {
@@ -133,12 +138,20 @@ public final class GatewayCommand implements Callable<Integer> {
     }
 
     private void checkCombination() {
-        checkArgument(consumers >= 1 && consumers <= CONSUMERS_MAX, "expected 1 to %s consumers, got %s", CONSUMERS_MAX, consumers);
-        checkArgument(allow.isEmpty() || !http.servesAll(), "--allow does not limit HTTP: name its services with --http-services");
+        checkArgument(
+                consumers >= 1 && consumers <= CONSUMERS_MAX,
+                "expected 1 to %s consumers, got %s",
+                CONSUMERS_MAX,
+                consumers);
+        checkArgument(
+                allow.isEmpty() || !http.servesAll(),
+                "--allow does not limit HTTP: name its services with --http-services");
         checkArgument(
                 !http.isRelay() || (listen == null && broker == null && allow.isEmpty()),
                 "a relay signs for nobody: start another gateway for --listen, --broker and --allow");
-        checkArgument(!mqtt.isWanted() || (connection.signer != null && !http.isRelay()), "--mqtt submits values under a key: use --as, without --relay");
+        checkArgument(
+                !mqtt.isWanted() || (connection.signer != null && !http.isRelay()),
+                "--mqtt submits values under a key: use --as, without --relay");
     }
 
     private void awaitMqtt(MqttBridge bridge, TextClient client) throws UsageException {

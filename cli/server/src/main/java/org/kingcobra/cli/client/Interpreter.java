@@ -1,30 +1,19 @@
 package org.kingcobra.cli.client;
 
-import org.kingcobra.request.MarketCommands.Trade;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.mac.Payment;
-import org.kingcobra.mac.LedgerQueries;
-import java.time.temporal.ChronoUnit;
-import org.kingcobra.mac.Money;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Enums;
-import com.google.common.collect.Range;
-import com.google.common.collect.RangeSet;
-import com.google.common.collect.TreeRangeSet;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
@@ -41,22 +30,20 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.MacCoin;
-import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.Trade;
 import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceOffer;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
@@ -68,18 +55,17 @@ final class Interpreter {
 
     private final Client client;
     private final AddressBook names;
-    
+
     private final MacClient ledger;
     private final MarketClient market;
     private final FusionVerbs fusion;
     private final CourtVerbs court;
     private final TypedVerbs typed;
-    
 
     Interpreter(Client client, Identity identity, AddressBook names) {
         this.client = client;
         this.names = names;
-        
+
         typed = new TypedVerbs(client, names);
         court = new CourtVerbs(client, new Litigant(client, identity), names);
         ledger = new MacClient(client);
@@ -142,7 +128,7 @@ final class Interpreter {
             case MEMBERS, CANDIDATES, TREE, CASES, VERDICTS -> Plan.answered(court.query(verb, words));
             case CHANNEL -> fusion.channel(words);
             case READING -> fusion.reading(words);
-            
+
             case FUSE -> fusion.fuse(words);
             case CALL, QUERY -> typed.call(words, verb == Verb.CALL);
             case DESCRIBE -> Plan.answered(typed.describe(words));
@@ -168,11 +154,16 @@ final class Interpreter {
     private String result(Verb verb, Reply reply) {
         return switch (verb) {
             case MINT -> " coins=" + minted(reply);
-            case SEND -> " payment=" + Answer.of(reply, RecordCodec.of(Payment.class)).orThrow().number();
+            case SEND ->
+                " payment="
+                        + Answer.of(reply, RecordCodec.of(Payment.class))
+                                .orThrow()
+                                .number();
             case DISPUTE ->
                 "case=" + Answer.of(reply, RecordCodec.of(Long.class)).orThrow();
             case REQUEST, REQUEST_FROM -> ordered(reply);
-            case LEAVE -> "bond-returns="
+            case LEAVE ->
+                "bond-returns="
                         + Answer.of(reply, RecordCodec.of(Instant.class)).orThrow();
             case EXECUTE, READ -> SafeText.json(reply.result());
             default -> "";
@@ -230,7 +221,8 @@ final class Interpreter {
                     + payment.time().truncatedTo(ChronoUnit.SECONDS) + " from="
                     + (payment.from().equals(ClientId.AUTHORITY) ? "(mint)" : names.name(payment.from()))
                     + " to=" + names.name(payment.to()) + " amount=" + payment.amount() + " balance=" + line.balance()
-                    + " reference=" + SafeText.json(ByteString.copyFromUtf8(payment.reference().orElse(""))) + "\n");
+                    + " reference="
+                    + SafeText.json(ByteString.copyFromUtf8(payment.reference().orElse(""))) + "\n");
             more = line.line() < page.lineCount() ? " more-after=" + payment.number() : "";
         }
         return Plan.answered(text + "lines=" + page.lineCount() + " balance=" + page.balance() + more);
@@ -273,12 +265,14 @@ final class Interpreter {
     }
 
     private static Plan request(Optional<ClientId> seller, List<String> words) {
-        return new Plan(new Buy(type(words), number("a price", words.get(1), 0), words.get(2), seller, Optional.empty()), "");
+        return new Plan(
+                new Buy(type(words), number("a price", words.get(1), 0), words.get(2), seller, Optional.empty()), "");
     }
 
     private String ordered(Reply reply) {
         Trade trade = Answer.of(reply, RecordCodec.of(Trade.class)).orThrow();
-        return "request=" + names.name(trade.request()) + " provider=" + names.name(trade.seller()) + " price=" + trade.price();
+        return "request=" + names.name(trade.request()) + " provider=" + names.name(trade.seller()) + " price="
+                + trade.price();
     }
 
     private ServiceRequest lookUp(List<String> words) {

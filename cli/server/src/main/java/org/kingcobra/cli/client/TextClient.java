@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.LongSupplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
@@ -29,7 +28,6 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.client.TextReply.Kind;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.http.internal.ReceiptRecorder;
-import org.kingcobra.mac.LedgerStatus;
 
 /** Executes lines of text under one key. Every method blocks, and is safe to call from any thread. */
 final class TextClient {
@@ -42,7 +40,7 @@ final class TextClient {
     private final Client client;
     private final Identity identity;
     private final AddressBook names;
-    
+
     private final Set<Verb> allowed;
     private final Interpreter interpreter;
 
@@ -52,7 +50,7 @@ final class TextClient {
         this.client = client;
         this.identity = identity;
         this.names = names;
-        
+
         this.allowed = allowed;
         interpreter = new Interpreter(client, identity, names);
     }
@@ -81,8 +79,7 @@ final class TextClient {
     Recorded executeWithReceipt(String command, Optional<String> id) {
         Verb verb = Verb.of(command);
         ReceiptRecorder recorder = new ReceiptRecorder(client, verb.isQuery() || verb == Verb.CALL);
-        return new Recorded(
-                new TextClient(recorder, identity, names, allowed).execute(command, id, 0), recorder);
+        return new Recorded(new TextClient(recorder, identity, names, allowed).execute(command, id, 0), recorder);
     }
 
     TypedVerbs typed() {
@@ -153,7 +150,7 @@ final class TextClient {
             if (id.isEmpty() || e.isOfTheLibrary()) {
                 return new TextReply(id.isEmpty() ? Kind.REFUSED : Kind.NOT_YET, reason);
             }
-            // The refusal must be final before anybody sees it. 
+            // The refusal must be final before anybody sees it.
             plan = new Interpreter.Plan(new Withdraw(), reason);
         }
         if (plan.payload().isEmpty()) {
@@ -164,7 +161,12 @@ final class TextClient {
             return describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
         } else if (verb == Verb.SEND || verb == Verb.REQUEST || verb == Verb.REQUEST_FROM || verb == Verb.DISPUTE) {
             // Without a note this is the command that Java and HTTP send, so any of them can repeat it.
-            ExecuteOnce attempt = new ExecuteOnce(id.get().text(), plan.service(), plan.payload(), "", id.get().firstSentMicros());
+            ExecuteOnce attempt = new ExecuteOnce(
+                    id.get().text(),
+                    plan.service(),
+                    plan.payload(),
+                    "",
+                    id.get().firstSentMicros());
             return describe(verb, plan.text(), new Attempted(attempt, RequestIds.execute(client, attempt)));
         } else {
             String intent = intentOf(verb, arguments);
@@ -175,10 +177,10 @@ final class TextClient {
                     intent + plan.text(),
                     id.get().firstSentMicros());
             Attempted ran = RequestIds.executeOrRepeat(client, attempt, intent);
-            
+
             return describe(verb, ran.command().note().substring(intent.length()), ran);
         }
-        }
+    }
 
     /** Tells the lines of one key apart. The note of a command is this, and then the text of its plan. */
     private static String intentOf(Verb verb, List<String> arguments) {

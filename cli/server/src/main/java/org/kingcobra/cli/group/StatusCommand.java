@@ -136,9 +136,11 @@ public final class StatusCommand implements Callable<Integer> {
 
     private static List<String> absences(FaultRecord record) {
         return record.replicas().stream()
-                .filter(each -> each.availability().present() < each.availability().intervals())
+                .filter(each ->
+                        each.availability().present() < each.availability().intervals())
                 .map(each -> "Statistics: the group has heard from replica " + each.id() + " in "
-                        + each.availability().present() + " of the last " + each.availability().intervals()
+                        + each.availability().present() + " of the last "
+                        + each.availability().intervals()
                         + " intervals of " + FaultRecord.Availability.INTERVAL_MINUTES + " minutes.")
                 .toList();
     }

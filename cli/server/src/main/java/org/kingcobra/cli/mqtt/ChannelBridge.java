@@ -40,7 +40,8 @@ final class ChannelBridge {
     private List<EventPage.Event<Record>> unpublished = List.of();
 
     /** Results are published from now on. */
-    ChannelBridge(Route route, Client client, InstantSource clock, Consumer<String> log) throws UsageException, InterruptedException {
+    ChannelBridge(Route route, Client client, InstantSource clock, Consumer<String> log)
+            throws UsageException, InterruptedException {
         this.route = route;
         this.fusion = new FusionClient(client);
         this.clock = clock;
@@ -49,11 +50,18 @@ final class ChannelBridge {
         FusionConfig config = answer.value()
                 .filter(found -> found.rules().takesValues())
                 .orElseThrow(() -> new UsageException("the channel " + route.channel() + " cannot be bridged ("
-                        + (answer.isDone() ? FusionStatus.TAKES_NO_VALUES.name() : answer.status().name())
+                        + (answer.isDone()
+                                ? FusionStatus.TAKES_NO_VALUES.name()
+                                : answer.status().name())
                         + "): create it with kingcobra client channel"));
-        long own = config.rules().sensors().stream().filter(sensor -> sensor.key().equals(client.id())).count();
-        log.accept("channel " + route.channel() + ": this gateway signs for " + own + " of " + config.rules().sensors().size() + " sensors"
-                + (own > config.rules().tau() ? ", which is more than tau. So the results trust it and its broker" : ""));
+        long own = config.rules().sensors().stream()
+                .filter(sensor -> sensor.key().equals(client.id()))
+                .count();
+        log.accept("channel " + route.channel() + ": this gateway signs for " + own + " of "
+                + config.rules().sensors().size() + " sensors"
+                + (own > config.rules().tau()
+                        ? ", which is more than tau. So the results trust it and its broker"
+                        : ""));
         intake = new Intake(route, config, log);
         follower = EventFollower.of(client, FusionService.NAME, route.channel(), ClosedRound.class, AlarmRaised.class);
         follower.seekToNewest();
@@ -85,16 +93,23 @@ final class ChannelBridge {
     private int submitFirst(List<SensorValue> values) {
         int count = 0;
         int signatures = 0;
-        while (count < Math.min(values.size(), FusionRequests.VALUES_PER_COMMAND_MAX) && signatures < SIGNATURES_PER_COMMAND) {
+        while (count < Math.min(values.size(), FusionRequests.VALUES_PER_COMMAND_MAX)
+                && signatures < SIGNATURES_PER_COMMAND) {
             signatures += values.get(count).signature().isPresent() ? 1 : 0;
             count++;
         }
-        Answer<List<FusionStatus>> answer = fusion.submit(route.channel(), values.subList(0, count)).join();
+        Answer<List<FusionStatus>> answer =
+                fusion.submit(route.channel(), values.subList(0, count)).join();
         if (answer.is(CoreStatus.TOO_MUCH_WORK) && count > 1) {
             return submitFirst(values.subList(0, count / 2));
         }
         for (int i = 0; i < count; i++) {
-            intake.count(answer.isDone() ? answer.orThrow().get(i).name() : answer.status().name(), values.get(i), clock.instant());
+            intake.count(
+                    answer.isDone()
+                            ? answer.orThrow().get(i).name()
+                            : answer.status().name(),
+                    values.get(i),
+                    clock.instant());
         }
         return count;
     }
@@ -109,7 +124,9 @@ final class ChannelBridge {
                 follower.seekToOldest();
             }
         }
-        broker.accept(unpublished.stream().flatMap(event -> output(event.value()).stream()).toList());
+        broker.accept(unpublished.stream()
+                .flatMap(event -> output(event.value()).stream())
+                .toList());
         unpublished = List.of();
     }
 
@@ -122,7 +139,8 @@ final class ChannelBridge {
         }
         FusionConfig config = intake.config();
         if (round.epoch() != config.epoch()) {
-            log.accept("channel " + route.channel() + " skips the result of " + round.time() + ", whose rules were replaced");
+            log.accept("channel " + route.channel() + " skips the result of " + round.time()
+                    + ", whose rules were replaced");
             return Optional.empty();
         }
         return Optional.of(new Output(route.output("fused"), Reports.fused(round, config)));

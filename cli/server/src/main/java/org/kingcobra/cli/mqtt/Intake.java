@@ -112,15 +112,24 @@ final class Intake {
         if (fate.equals(FusionStatus.ACCEPTED.name())) {
             counts.merge(fate, 1L, Long::sum);
         } else {
-            count(fate, value.sensor() + " sent " + value.value() + value.unit().map(" "::concat).orElse("") + " for " + value.time().orElseThrow(), now);
+            count(
+                    fate,
+                    value.sensor() + " sent " + value.value()
+                            + value.unit().map(" "::concat).orElse("") + " for "
+                            + value.time().orElseThrow(),
+                    now);
         }
     }
 
     private void count(String fate, String example, Instant now) {
         long total = counts.merge(fate, 1L, Long::sum);
-        if (Duration.between(loggedAt.getOrDefault(fate, Instant.EPOCH), now).abs().compareTo(LOG_PAUSE) >= 0) {
+        if (Duration.between(loggedAt.getOrDefault(fate, Instant.EPOCH), now)
+                        .abs()
+                        .compareTo(LOG_PAUSE)
+                >= 0) {
             loggedAt.put(fate, now);
-            log.accept("channel " + route.channel() + " drops a reading as " + fate + " (" + total + " so far): " + example);
+            log.accept("channel " + route.channel() + " drops a reading as " + fate + " (" + total + " so far): "
+                    + example);
         }
     }
 

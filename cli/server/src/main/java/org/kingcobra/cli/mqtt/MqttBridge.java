@@ -50,8 +50,10 @@ public final class MqttBridge implements AutoCloseable {
     private final Mqtt3AsyncClient broker;
     private final List<ChannelBridge> channels;
     private final Consumer<String> log;
-    private final ExecutorService threads =
-            Executors.newCachedThreadPool(new ThreadFactoryBuilder().setDaemon(true).setNameFormat("kingcobra-mqtt-%d").build());
+    private final ExecutorService threads = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+            .setDaemon(true)
+            .setNameFormat("kingcobra-mqtt-%d")
+            .build());
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
 
@@ -64,7 +66,8 @@ public final class MqttBridge implements AutoCloseable {
         this.log = log;
     }
 
-    static MqttBridge start(Mqtt3ClientBuilder broker, List<Route> routes, Client client, InstantSource clock, Consumer<String> log)
+    static MqttBridge start(
+            Mqtt3ClientBuilder broker, List<Route> routes, Client client, InstantSource clock, Consumer<String> log)
             throws UsageException {
         List<ChannelBridge> channels = new ArrayList<>();
         try {
@@ -144,7 +147,10 @@ public final class MqttBridge implements AutoCloseable {
                 log.accept("the connection to the MQTT broker has ended, so readings are lost until it is back");
             }
             subscribed = 0;
-            await(broker.connectWith().cleanSession(true).keepAlive(KEEP_ALIVE_SECONDS).send());
+            await(broker.connectWith()
+                    .cleanSession(true)
+                    .keepAlive(KEEP_ALIVE_SECONDS)
+                    .send());
         }
         for (; subscribed < channels.size(); subscribed++) {
             ChannelBridge channel = channels.get(subscribed);
@@ -152,7 +158,9 @@ public final class MqttBridge implements AutoCloseable {
                     .topicFilter(channel.route().filter())
                     .qos(MqttQos.AT_MOST_ONCE) // A clean session never repeats a message, whatever its QoS.
                     .callback(message -> channel.receive(
-                            message.getTopic().toString(), message.getPayload().orElseGet(() -> ByteBuffer.allocate(0)), message.isRetain()))
+                            message.getTopic().toString(),
+                            message.getPayload().orElseGet(() -> ByteBuffer.allocate(0)),
+                            message.isRetain()))
                     .executor(MoreExecutors.directExecutor()) // So TCP slows the broker, and no queue grows here.
                     .send());
         }

@@ -36,14 +36,18 @@ final class Payloads {
     static final int BYTES_MAX = 16 << 10;
 
     /** Its bounds keep all arithmetic short. */
-    private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d{1,40}(\\.\\d{0,60})?|\\.\\d{1,60})([eE][+-]?0?\\d{1,2})?");
+    private static final Pattern NUMBER =
+            Pattern.compile("[+-]?(\\d{1,40}(\\.\\d{0,60})?|\\.\\d{1,60})([eE][+-]?0?\\d{1,2})?");
 
     /** A smaller SenML time is relative to now. */
     private static final BigDecimal ABSOLUTE_SECONDS_MIN = BigDecimal.valueOf(1L << 28);
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(8).maxNameLength(128).build())
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(8)
+                    .maxNameLength(128)
+                    .build())
             .build();
 
     private final String sensor;
@@ -59,13 +63,16 @@ final class Payloads {
 
     /** At least one value, each with a time. Throws an {@link IllegalArgumentException} with the reason otherwise. */
     List<SensorValue> read(ByteBuffer payload) {
-        checkArgument(payload.remaining() <= BYTES_MAX, "expected at most %s bytes, got %s", BYTES_MAX, payload.remaining());
-        String text = StandardCharsets.UTF_8.decode(payload).toString().trim(); // C programs often send their final NUL.
+        checkArgument(
+                payload.remaining() <= BYTES_MAX, "expected at most %s bytes, got %s", BYTES_MAX, payload.remaining());
+        String text =
+                StandardCharsets.UTF_8.decode(payload).toString().trim(); // C programs often send their final NUL.
         if (!text.startsWith("{") && !text.startsWith("[")) {
             return List.of(SensorValue.of(sensor, number(text)).at(arrival));
         }
         try (JsonParser json = JSON.createParser(text)) {
-            List<SensorValue> values = json.nextToken() == JsonToken.START_ARRAY ? senml(json) : List.of(object(fields(json)));
+            List<SensorValue> values =
+                    json.nextToken() == JsonToken.START_ARRAY ? senml(json) : List.of(object(fields(json)));
             checkArgument(json.nextToken() == null, "expected nothing after the JSON value");
             return values;
         } catch (JsonProcessingException e) {
@@ -73,7 +80,8 @@ final class Payloads {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (DateTimeException | ArithmeticException e) {
-            throw new IllegalArgumentException("expected a time in seconds since 1970, or in ISO 8601 with an offset", e);
+            throw new IllegalArgumentException(
+                    "expected a time in seconds since 1970, or in ISO 8601 with an offset", e);
         }
     }
 
@@ -96,14 +104,22 @@ final class Payloads {
         String name = field.orElse("value");
         String value = fields.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("expected the field " + name + ": name another with #FIELD in --mqtt-channel");
+            throw new IllegalArgumentException(
+                    "expected the field " + name + ": name another with #FIELD in --mqtt-channel");
         }
         Optional<Instant> time = Optional.ofNullable(fields.get("time"))
-                .map(text -> NUMBER.matcher(text).matches() ? after(Instant.EPOCH, number(text)) : OffsetDateTime.parse(text).toInstant());
-        Optional<ByteString> signature =
-                Optional.ofNullable(fields.get("signature")).map(text -> ByteString.copyFrom(Base64.getDecoder().decode(text)));
+                .map(text -> NUMBER.matcher(text).matches()
+                        ? after(Instant.EPOCH, number(text))
+                        : OffsetDateTime.parse(text).toInstant());
+        Optional<ByteString> signature = Optional.ofNullable(fields.get("signature"))
+                .map(text -> ByteString.copyFrom(Base64.getDecoder().decode(text)));
         checkArgument(signature.isEmpty() || time.isPresent(), "expected the signed time beside the signature");
-        return new SensorValue(sensor, number(value), Optional.of(time.orElse(arrival)), Optional.ofNullable(fields.get("unit")), signature);
+        return new SensorValue(
+                sensor,
+                number(value),
+                Optional.of(time.orElse(arrival)),
+                Optional.ofNullable(fields.get("unit")),
+                signature);
     }
 
     /** A base field holds until a later record has it again. */
@@ -113,19 +129,28 @@ final class Payloads {
         List<SensorValue> values = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
             Map<String, String> record = fields(json);
-            checkArgument(record.keySet().stream().noneMatch(label -> label.endsWith("_")), "a SenML field that must be understood is unknown");
-            checkArgument(number(record.getOrDefault("bver", "10")).compareTo(BigDecimal.TEN) <= 0, "expected SenML up to version 10");
+            checkArgument(
+                    record.keySet().stream().noneMatch(label -> label.endsWith("_")),
+                    "a SenML field that must be understood is unknown");
+            checkArgument(
+                    number(record.getOrDefault("bver", "10")).compareTo(BigDecimal.TEN) <= 0,
+                    "expected SenML up to version 10");
             bases.putAll(Maps.filterKeys(record, label -> label.startsWith("b")));
             String name = bases.getOrDefault("bn", "") + record.getOrDefault("n", "");
             if (record.containsKey("v") && name.endsWith(field.orElse(""))) {
                 names.add(name);
                 BigDecimal seconds = resolve("t", bases, record);
                 Instant time = after(seconds.compareTo(ABSOLUTE_SECONDS_MIN) < 0 ? arrival : Instant.EPOCH, seconds);
-                Optional<String> unit = Optional.ofNullable(record.get("u")).or(() -> Optional.ofNullable(bases.get("bu")));
-                values.add(new SensorValue(sensor, resolve("v", bases, record), Optional.of(time), unit, Optional.empty()));
+                Optional<String> unit =
+                        Optional.ofNullable(record.get("u")).or(() -> Optional.ofNullable(bases.get("bu")));
+                values.add(new SensorValue(
+                        sensor, resolve("v", bases, record), Optional.of(time), unit, Optional.empty()));
             }
         }
-        checkArgument(names.size() == 1, "expected numbers under one SenML name, got %s names: choose one with #FIELD in --mqtt-channel", names.size());
+        checkArgument(
+                names.size() == 1,
+                "expected numbers under one SenML name, got %s names: choose one with #FIELD in --mqtt-channel",
+                names.size());
         return values;
     }
 
@@ -134,7 +159,8 @@ final class Payloads {
     }
 
     private static Instant after(Instant start, BigDecimal seconds) {
-        return start.plusMillis(seconds.movePointRight(3).setScale(0, RoundingMode.FLOOR).longValueExact());
+        return start.plusMillis(
+                seconds.movePointRight(3).setScale(0, RoundingMode.FLOOR).longValueExact());
     }
 
     private static BigDecimal number(String text) {

@@ -39,8 +39,17 @@ final class Reports {
                 json.writeStringField("unit", unit.name());
                 json.writeNumberField("sensors", fused.present());
             }
-            names(json, "accused", Lists.transform(round.result().accused(), one -> config.sensor(one.sensor()).name()));
-            names(json, "alarmed", Lists.transform(round.watch().alarmed(), one -> config.sensor(one).name()));
+            names(
+                    json,
+                    "accused",
+                    Lists.transform(
+                            round.result().accused(),
+                            one -> config.sensor(one.sensor()).name()));
+            names(
+                    json,
+                    "alarmed",
+                    Lists.transform(
+                            round.watch().alarmed(), one -> config.sensor(one).name()));
             if (round.watch().tauOrWidthIsWrong()) {
                 json.writeBooleanField("tauOrWidthIsWrong", true);
             }

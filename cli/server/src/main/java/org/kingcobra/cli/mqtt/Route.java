@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  * @param field the path of a JSON field, with dots; or the end of the name of a SenML record
  */
 record Route(String channel, String filter, Optional<String> field) {
-    private static final Pattern SYNTAX = Pattern.compile("([\\w.:-]{1,64})(?:=((?:[^+#]*/)?\\+(?:/[^+#]*)?))?(?:#(.+))?");
+    private static final Pattern SYNTAX =
+            Pattern.compile("([\\w.:-]{1,64})(?:=((?:[^+#]*/)?\\+(?:/[^+#]*)?))?(?:#(.+))?");
 
     /** Reads {@code CHANNEL[=FILTER][#FIELD]}. */
     static Route parse(String text) {

@@ -1,17 +1,13 @@
 package org.kingcobra.cli.client;
 
-import org.kingcobra.mac.MacClient;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.mac.MacClient;
 
 class TextClientTest {
     /** Each line is "signer[#id] command => reply", where the reply may be a pattern. $R is the last request. */
@@ -44,10 +41,19 @@ class TextClientTest {
         try (TextGroup group = new TextGroup()) {
             TextClient alice = group.as("alice");
             var unused = group.as("authority").execute("mint 100 alice 100", Optional.empty(), 0);
-            assertEquals("OK sent=30 to=bob payment=2", alice.execute("send 30 bob invoice 17", Optional.of("i"), 0).toString());
-            assertEquals(2, new MacClient(alice.client()).payOnce("i", alice.names().key("bob"), 30, "invoice 17").join().orThrow().number());
+            assertEquals(
+                    "OK sent=30 to=bob payment=2",
+                    alice.execute("send 30 bob invoice 17", Optional.of("i"), 0).toString());
+            assertEquals(
+                    2,
+                    new MacClient(alice.client())
+                            .payOnce("i", alice.names().key("bob"), 30, "invoice 17")
+                            .join()
+                            .orThrow()
+                            .number());
             assertLinesMatch(
-                    List.of("OK line=2 payment=2 time=.* from=alice to=bob amount=30 balance=70 reference=\"invoice 17\"; lines=2 balance=70"),
+                    List.of(
+                            "OK line=2 payment=2 time=.* from=alice to=bob amount=30 balance=70 reference=\"invoice 17\"; lines=2 balance=70"),
                     List.of(alice.execute("statement 1", Optional.empty(), 0).toString()));
         }
     }
@@ -217,5 +223,4 @@ class TextClientTest {
     void aStrangersTextCannotForgeAReplyLine() {
         assertEquals("\"a\\u000aREPLY:\\\"\"", SafeText.json(ByteString.copyFromUtf8("a\nREPLY:\"")));
     }
-
-    }
+}

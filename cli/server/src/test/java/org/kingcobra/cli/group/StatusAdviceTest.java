@@ -35,7 +35,10 @@ class StatusAdviceTest {
                             Instant.EPOCH,
                             Optional.of(history),
                             List.of(foreignPeers),
-                            0, 0, List.of(), new TreeMap<>())));
+                            0,
+                            0,
+                            List.of(),
+                            new TreeMap<>())));
         }
     }
 

@@ -31,8 +31,15 @@ class IntakeTest {
 
     private static FusionConfig config(long epoch, String... names) {
         ClientId bridge = Identities.wellKnown("bridge").id();
-        List<Sensor> sensors = Stream.of(names).map(name -> new Sensor(bridge, name, /* bridged= */ true)).toList();
-        return new FusionConfig("hall", bridge, epoch, ChannelRules.periodic(new ChannelRules.Unit("Cel", 2), Duration.ofSeconds(1), BigDecimal.ONE, 0, sensors));
+        List<Sensor> sensors = Stream.of(names)
+                .map(name -> new Sensor(bridge, name, /* bridged= */ true))
+                .toList();
+        return new FusionConfig(
+                "hall",
+                bridge,
+                epoch,
+                ChannelRules.periodic(
+                        new ChannelRules.Unit("Cel", 2), Duration.ofSeconds(1), BigDecimal.ONE, 0, sensors));
     }
 
     private Intake intake(String route) {
@@ -46,7 +53,8 @@ class IntakeTest {
     /** Each waiting value, with its milliseconds from now. */
     private static String taken(Intake intake) {
         return intake.take().stream()
-                .map(value -> value.value().toPlainString() + "@" + Duration.between(NOW, value.time().orElseThrow()).toMillis())
+                .map(value -> value.value().toPlainString() + "@"
+                        + Duration.between(NOW, value.time().orElseThrow()).toMillis())
                 .collect(Collectors.joining(" "));
     }
 
@@ -102,7 +110,8 @@ class IntakeTest {
     void aFloodOfOneSensorDisplacesOnlyItsOwnValues() {
         Intake intake = intake("hall");
         receive(intake, "sensors/hall/b", "20");
-        IntStream.range(0, 300).forEach(second -> receive(intake, "sensors/hall/a", "[{\"v\":1,\"t\":" + second + "}]"));
+        IntStream.range(0, 300)
+                .forEach(second -> receive(intake, "sensors/hall/a", "[{\"v\":1,\"t\":" + second + "}]"));
         assertTrue(intake.report(NOW).endsWith("\"waiting\":257,\"OVERFLOW\":44}"), intake.report(NOW));
         assertEquals("b", intake.take().get(0).sensor());
     }

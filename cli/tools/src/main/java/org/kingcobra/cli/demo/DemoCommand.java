@@ -1,11 +1,9 @@
 package org.kingcobra.cli.demo;
 
-import org.kingcobra.demo.StrategyResult;
-import java.util.List;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -21,6 +19,7 @@ import org.kingcobra.cli.fuse.ReadingOptions;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.Population;
+import org.kingcobra.demo.StrategyResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -78,7 +77,12 @@ public final class DemoCommand implements Callable<Integer> {
                     "the number of rounds; each seller gets one order a round (default at scale: " + USUAL_ROUNDS + ")")
     private @Nullable Integer rounds;
 
-    @Option(names = "--disputed", paramLabel = "SHARE", description = "the share of poor goods that buyers dispute against the strategies, 0 to 1 (default at scale: " + USUAL_DISPUTED + ")")
+    @Option(
+            names = "--disputed",
+            paramLabel = "SHARE",
+            description =
+                    "the share of poor goods that buyers dispute against the strategies, 0 to 1 (default at scale: "
+                            + USUAL_DISPUTED + ")")
     private @Nullable Double disputed;
 
     @Option(names = "--no-strategies", description = "at scale, do not play the attackers' strategies")
@@ -129,8 +133,15 @@ public final class DemoCommand implements Callable<Integer> {
             if (html != null) {
                 OutputFile.write(html, DemoPage.of(population, cloud, report));
             }
-            List<StrategyResult> strategies = disputed != null || (isAtScale && !skipsStrategies) ? StrategyResult.ofAll(seed, (int) Math.round(1_000 * share)) : List.of();
-            spec.commandLine().getOut().print(json ? DemoJson.of(population, report, strategies) : DemoText.of(population, report, strategies));
+            List<StrategyResult> strategies = disputed != null || (isAtScale && !skipsStrategies)
+                    ? StrategyResult.ofAll(seed, (int) Math.round(1_000 * share))
+                    : List.of();
+            spec.commandLine()
+                    .getOut()
+                    .print(
+                            json
+                                    ? DemoJson.of(population, report, strategies)
+                                    : DemoText.of(population, report, strategies));
             spec.commandLine().getOut().flush();
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             spec.commandLine().getErr().println("kingcobra: played in " + millis + " ms");

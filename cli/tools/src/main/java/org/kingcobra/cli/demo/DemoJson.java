@@ -1,12 +1,10 @@
 package org.kingcobra.cli.demo;
 
-import org.kingcobra.demo.StrategyResult;
-import java.util.List;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -15,6 +13,7 @@ import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.InvariantCheck;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
+import org.kingcobra.demo.StrategyResult;
 
 /** The demo's report for programs (docs/reference/cli.md). */
 final class DemoJson {

@@ -1,7 +1,5 @@
 package org.kingcobra.cli.demo;
 
-import org.kingcobra.demo.StrategyResult;
-
 import com.google.common.base.Splitter;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +11,7 @@ import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.InvariantCheck;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
+import org.kingcobra.demo.StrategyResult;
 
 /** The demo's report as text. A file of readings names its sensors and rounds, so each line is escaped. */
 final class DemoText {
@@ -50,7 +49,14 @@ final class DemoText {
         if (!strategies.isEmpty()) {
             lines.add("");
             lines.add(String.format(Locale.ROOT, STRATEGY_ROW, "strategy", "profit", "honest", "gain", "the attacker"));
-            strategies.forEach(one -> lines.add(String.format(Locale.ROOT, STRATEGY_ROW, one.name(), one.profit(), one.honestProfit(), one.gainOverHonest(), one.summary())));
+            strategies.forEach(one -> lines.add(String.format(
+                    Locale.ROOT,
+                    STRATEGY_ROW,
+                    one.name(),
+                    one.profit(),
+                    one.honestProfit(),
+                    one.gainOverHonest(),
+                    one.summary())));
         }
         lines.add("");
         for (InvariantCheck check : report.invariants()) {

@@ -22,8 +22,9 @@ final class AlarmWidth implements RoundReader.Sink {
     /** The outermost sensor of a round, by index, and how many units every interval must grow in all to share a point. */
     record Widest(int sensor, long widthMissing) {}
 
-    private static final long MISSES_FOR_AN_ALARM =
-            Stream.iterate(ContractScore.START, score -> !score.isAlarmed(), score -> score.next(true)).count();
+    private static final long MISSES_FOR_AN_ALARM = Stream.iterate(
+                    ContractScore.START, score -> !score.isAlarmed(), score -> score.next(true))
+            .count();
 
     private final int tau;
 
@@ -49,7 +50,10 @@ final class AlarmWidth implements RoundReader.Sink {
         for (int position = 0; position < round.sensors().size(); position++) {
             List<Interval> given = round.given().get(position);
             if (!given.isEmpty()) {
-                readings.add(new Given(round.sensors().get(position), given.get(0).lo(), given.get(0).hi()));
+                readings.add(new Given(
+                        round.sensors().get(position),
+                        given.get(0).lo(),
+                        given.get(0).hi()));
             }
         }
         if (readings.size() <= tau) { // Even with tau more, they would be too few for a comparison.

@@ -124,10 +124,7 @@ class VerifyCommandTest {
 
     private TextClient.Recorded run(String name, String command, Optional<String> id) {
         return new TextClient(
-                        client(name),
-                        Identities.wellKnown(name),
-                        new AddressBook(NAMES),
-                        EnumSet.allOf(Verb.class))
+                        client(name), Identities.wellKnown(name), new AddressBook(NAMES), EnumSet.allOf(Verb.class))
                 .executeWithReceipt(command, id);
     }
 
@@ -215,7 +212,12 @@ class VerifyCommandTest {
     void aSensorsEquivocationIsExplained() throws IOException {
         var unused = receipt("authority", "channel hall C 1h 0.5 0 bob");
         assertSays(ExitCode.OK, "The key bob sent", verify(receipt("bob", "reading hall bob 2.5")));
-        long round = new FusionClient(client("alice")).latest("hall", 1).join().orThrow().get(0).round();
+        long round = new FusionClient(client("alice"))
+                .latest("hall", 1)
+                .join()
+                .orThrow()
+                .get(0)
+                .round();
         SignedReading told = SignedReading.of(
                 Identities.wellKnown("bob"),
                 config.genesis().groupId(),
@@ -240,7 +242,9 @@ class VerifyCommandTest {
                 verify(again.receipts().last().orElseThrow().file()));
         assertEquals(
                 Optional.empty(),
-                run("bob", "reply alice/00000001-000000000001-00000000001 goods", Optional.empty()).receipts().last());
+                run("bob", "reply alice/00000001-000000000001-00000000001 goods", Optional.empty())
+                        .receipts()
+                        .last());
     }
 
     @Test

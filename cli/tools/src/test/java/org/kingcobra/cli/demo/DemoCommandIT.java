@@ -1,7 +1,5 @@
 package org.kingcobra.cli.demo;
 
-import java.util.regex.Pattern;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +42,13 @@ class DemoCommandIT {
         assertEquals(ExitCode.OK, run.status(), run.out() + run.err());
         String json = run.out().replace('"', '\'');
         assertTrue(json.contains("'strategies':[{'name':'closed',"), json);
-        assertEquals(18, Pattern.compile("'gainOverHonest':-\\d+,'wronged':0").matcher(json).results().count(), json);
+        assertEquals(
+                18,
+                Pattern.compile("'gainOverHonest':-\\d+,'wronged':0")
+                        .matcher(json)
+                        .results()
+                        .count(),
+                json);
         assertTrue(json.contains("'members':32,'corrupt':7,'rounds':3,'falseProofs':0,'falseAlarms':0,"), json);
         assertTrue(
                 json.contains("{'name':'double spend','ground':'proof','offenders':1,'caught':1,"
@@ -65,7 +70,8 @@ class DemoCommandIT {
             pages.add(Files.readString(file));
         }
         assertEquals(pages.get(0), pages.get(1));
-        for (String part : List.of("<td data-label='Recall'>100 %</td>", "<section id='verdicts'>", " payments · volume ", "seller-0")) {
+        for (String part : List.of(
+                "<td data-label='Recall'>100 %</td>", "<section id='verdicts'>", " payments · volume ", "seller-0")) {
             assertTrue(pages.get(0).contains(part), part);
         }
     }

@@ -1,7 +1,5 @@
 package org.kingcobra.cli.flow;
 
-import org.kingcobra.mac.EscrowId;
-
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,6 +33,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.MacClient;
@@ -59,7 +58,8 @@ public class StoredGroupIT {
                 last.set(last.get() + 1);
                 Ledger ledger = context.service(Ledger.class);
                 EscrowId fee = new EscrowId(FEES, Codec.LONG.encode(last.get()));
-                ledger.hold(fee, ALICE, MINT.id(), List.of(new CoinId(last.get())), command.agreedTimeMicros() + 1).orRefuse();
+                ledger.hold(fee, ALICE, MINT.id(), List.of(new CoinId(last.get())), command.agreedTimeMicros() + 1)
+                        .orRefuse();
                 ledger.release(fee, command, context).orRefuse();
                 return Reply.DONE;
             };
@@ -145,7 +145,8 @@ public class StoredGroupIT {
     @Test
     void aCoinThatAnotherKeyGetsAsChangeIsNoGapAndNoVolume() {
         GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
-        try (ReplicaGroup group = Replicas.embedded(1, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), 9)))) {
+        try (ReplicaGroup group =
+                Replicas.embedded(1, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), 9)))) {
             MacClient mint = new MacClient(group.client(MINT));
             MacClient bob = new MacClient(group.client(Identities.wellKnown("bob")));
             mint.mint(2, 1, MINT.id()).join().orThrow();
@@ -153,6 +154,7 @@ public class StoredGroupIT {
             mint.pay(ALICE, 1, "hands in the coin of 2").join().orThrow();
             bob.pay(ALICE, 2, "gets it as change").join().orThrow();
         }
-        FlowCommandTest.assertHas(CommandRun.of("flow", "--json", "--input", folder.toString()), "volume:8,", "coins:6,gaps:0,");
+        FlowCommandTest.assertHas(
+                CommandRun.of("flow", "--json", "--input", folder.toString()), "volume:8,", "coins:6,gaps:0,");
     }
 }

@@ -63,7 +63,8 @@ class CollusionTest {
                 some = alarmed.faulty() == 0 ? offset + 1 : some;
                 all = alarmed.faulty() < TAU ? offset + 1 : all;
             }
-            rows.append("| " + label + " | " + halfWidth + " | " + (sign > 0 ? "add" : "subtract") + " | " + some + " | " + all + " | 0 |\n");
+            rows.append("| " + label + " | " + halfWidth + " | " + (sign > 0 ? "add" : "subtract") + " | " + some
+                    + " | " + all + " | 0 |\n");
         }
         assertTrue(Files.readString(Path.of("../../docs/explanation/fusion.md")).contains(rows), rows::toString);
     }
@@ -75,21 +76,34 @@ class CollusionTest {
     }
 
     private static BigDecimal advised(Path file) {
-        return FuseAdviceTest.widthForAccusing(FuseAdviceTest.fuse(file, "12", "0.5")).orElseThrow();
+        return FuseAdviceTest.widthForAccusing(FuseAdviceTest.fuse(file, "12", "0.5"))
+                .orElseThrow();
     }
 
     private static Alarmed play(Path file, BigDecimal halfWidth, int offset) throws IOException {
-        List<List<String>> lines = Files.readAllLines(file).stream().skip(1).map(Splitter.on(',')::splitToList).toList();
+        List<List<String>> lines = Files.readAllLines(file).stream()
+                .skip(1)
+                .map(Splitter.on(',')::splitToList)
+                .toList();
         List<String> names = lines.stream().map(line -> line.get(1)).distinct().toList();
         ServiceHarness group = ServiceHarness.with(FusionService.MOUNT);
         CloseRule rounds = new CloseRule(Duration.ofMinutes(30), Duration.ofDays(4));
         Client bridge = group.client("bridge");
-        List<Sensor> sensors = names.stream().map(name -> new Sensor(bridge.id(), name, /* bridged= */ true)).toList();
-        bridge.call(new CreateChannel("lab", ChannelRules.periodic(new ChannelRules.Unit("Cel", 2), rounds.period(), halfWidth, TAU, sensors).with(rounds)));
+        List<Sensor> sensors = names.stream()
+                .map(name -> new Sensor(bridge.id(), name, /* bridged= */ true))
+                .toList();
+        bridge.call(new CreateChannel(
+                "lab",
+                ChannelRules.periodic(new ChannelRules.Unit("Cel", 2), rounds.period(), halfWidth, TAU, sensors)
+                        .with(rounds)));
         group.advanceTo(1_000 * rounds.grace().toMillis());
         for (List<List<String>> some : Lists.partition(lines, 16 * names.size())) {
             List<SensorValue> values = some.stream()
-.map(line -> SensorValue.of(line.get(1), new BigDecimal(line.get(2)).add(BigDecimal.valueOf(names.indexOf(line.get(1)) < TAU ? offset : 0))).at(rounds.startOf(Long.parseLong(line.get(0)))))
+                    .map(line -> SensorValue.of(
+                                    line.get(1),
+                                    new BigDecimal(line.get(2))
+                                            .add(BigDecimal.valueOf(names.indexOf(line.get(1)) < TAU ? offset : 0)))
+                            .at(rounds.startOf(Long.parseLong(line.get(0)))))
                     .toList();
             assertEquals(Set.of(ACCEPTED), Set.copyOf(bridge.call(new SubmitValues("lab", values))));
         }

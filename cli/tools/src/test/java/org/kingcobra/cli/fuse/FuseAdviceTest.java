@@ -125,7 +125,7 @@ class FuseAdviceTest {
             CommandRun enough = fuse(file, "2", advised.toString());
             assertFalse(raisesAnAlarm(enough), "seed " + seed);
             assertEquals(Optional.empty(), widthForAccusing(enough), "seed " + seed);
-            }
+        }
     }
 
     /** The outer rooms differ by 2.8 degrees or more in four rounds. Then s2 sides with the warm one, against s0. */

@@ -1,8 +1,8 @@
 package org.kingcobra.mac.internal.ledger;
 
+import org.kingcobra.bft.state.IntColumn;
 import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.bft.state.IntColumn;
 
 /**
  * The coins that were handed in for change, as one stack for each denomination. Change comes from here first. So the ledger has no

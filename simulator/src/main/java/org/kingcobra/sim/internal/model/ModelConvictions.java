@@ -1,6 +1,5 @@
 package org.kingcobra.sim.internal.model;
 
-import java.util.Comparator;
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
 import com.google.common.collect.Lists;
@@ -8,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,7 +183,8 @@ final class ModelConvictions {
                 ? List.of()
                 : members.newest().members().values().stream()
                         .filter(member -> member.isStandby() && !sanctioned.contains(member.key()))
-                        .map(Member::key).sorted(Comparator.comparing(key -> attendance.of(key).present(), Comparator.reverseOrder()))
+                        .map(Member::key)
+                        .sorted(Comparator.comparing(key -> attendance.of(key).present(), Comparator.reverseOrder()))
                         .toList();
     }
 
@@ -211,7 +212,8 @@ final class ModelConvictions {
                     member.party(),
                     member.votes() ? FaultRecord.Role.VOTER : waiting,
                     convicted.contains(member.key()),
-                    members.skipped().contains(replicaId), attendance.of(member.key())));
+                    members.skipped().contains(replicaId),
+                    attendance.of(member.key())));
         });
         return new FaultRecord(replicas, entries.stream().map(this::conviction).toList(), replacementsLeft());
     }
