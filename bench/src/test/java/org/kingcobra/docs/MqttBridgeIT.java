@@ -187,6 +187,7 @@ public final class MqttBridgeIT {
 
     @Test
     void aDeviceSignsAsThePageShowsAndBadMessagesStopNothing() throws IOException, UsageException {
+        assumeOpenSsl();
         Mosquitto broker = broker("allow_anonymous true");
         Site site = embedded();
         List<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```")
@@ -211,6 +212,7 @@ public final class MqttBridgeIT {
 
     @Test
     void anUnknownCertificateAWrongHostOrARefusedLoginEndsTheStart() throws IOException, UsageException {
+        assumeOpenSsl();
         Mosquitto plain = broker("allow_anonymous false");
         Site site = embedded();
         String url = "--mqtt=mqtt://127.0.0.1:" + plain.port;
@@ -348,5 +350,10 @@ public final class MqttBridgeIT {
         }
         devices.disconnect().join();
         awaitCount("ACCEPTED", arrived.size() - 1);
+    }
+
+    private static void assumeOpenSsl() throws IOException {
+        Process probe = new ProcessBuilder("bash", "-c", "openssl pkeyutl -help 2>&1 | grep -q -e -rawin").start();
+        assumeTrue(probe.onExit().join().exitValue() == 0, "this test needs OpenSSL 3 on the PATH");
     }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -31,6 +32,11 @@ import org.kingcobra.cli.FreeHosts;
 class ArchiveIT {
     private static final int JARS_MAX = 40;
     private static final long BYTES_MAX = 31_000_000;
+    /** The MQTT client and its libraries have a budget of their own. */
+    private static final Pattern MQTT = Pattern.compile("(hivemq|dagger|javax.inject|jctools|reactive|rxjava)-.*");
+
+    private static final int MQTT_JARS_MAX = 6;
+    private static final long MQTT_BYTES_MAX = 4_200_000;
     private static final Pattern FOREIGN =
             Pattern.compile("(org/kingcobra/(bench|sim|planted|workload|demo|picture|mac/economy)"
                     + "|bftsmart|org/(jgrapht|ojalgo|openjdk|apache/parquet))/.*|.*\\.java");
@@ -64,9 +70,9 @@ class ArchiveIT {
     @Test
     void theArchiveIsSmallAndHasNoBenchmarkSimulatorOrAnalysis() throws IOException {
         List<Path> jars = MoreFiles.listFiles(folder.resolve("kingcobra/lib"));
-        long bytes = 0;
+
         for (Path jar : jars) {
-            bytes += Files.size(jar);
+
             try (ZipFile zip = new ZipFile(jar.toFile())) {
                 assertEquals(
                         Optional.empty(),
@@ -77,8 +83,17 @@ class ArchiveIT {
                         jar::toString);
             }
         }
-        assertTrue(jars.size() <= JARS_MAX, jars::toString);
-        assertTrue(bytes <= BYTES_MAX, bytes + " bytes");
+        Predicate<Path> isForMqtt = jar -> MQTT.matcher(jar.toFile().getName()).matches();
+        assertWithin(
+                JARS_MAX, BYTES_MAX, jars.stream().filter(isForMqtt.negate()).toList());
+        assertWithin(
+                MQTT_JARS_MAX, MQTT_BYTES_MAX, jars.stream().filter(isForMqtt).toList());
+    }
+
+    private static void assertWithin(int jarsMax, long bytesMax, List<Path> jars) {
+        long bytes = jars.stream().mapToLong(jar -> jar.toFile().length()).sum();
+        assertTrue(jars.size() <= jarsMax, jars::toString);
+        assertTrue(bytes <= bytesMax, bytes + " bytes");
     }
 
     @Test
