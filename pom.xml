@@ -684,8 +684,6 @@
                     <includes>
                         <include>**/*IT.java</include>
                     </includes>
-                    <!-- The tutorials take longest, so they must not begin last. -->
-                    <runOrder>reversealphabetical</runOrder>
                     <groups>${test.tags.integration}</groups>
                     <excludedGroups>${test.tags.excluded}</excludedGroups>
                 </configuration>
@@ -786,6 +784,7 @@
                 <test.tags.excluded>nightly</test.tags.excluded>
                 <test.tags.integration/>
                 <test.tries.percent>100</test.tries.percent>
+                <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
                 <checkstyle.skip>false</checkstyle.skip>
                 <archive.phase>package</archive.phase>
                 <errorprone.argument>${errorprone.enabled}</errorprone.argument>
