@@ -21,6 +21,8 @@
         <gpg.skip>true</gpg.skip>
         <!-- The build runs no other module in parallel with this one. -->
         <forkCount>2</forkCount>
+        <!-- The tutorials take longest, so they must not begin last. -->
+        <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
 

@@ -1,9 +1,6 @@
 package org.kingcobra.docs;
 
 import static java.util.stream.Collectors.joining;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.Closer;
@@ -63,19 +60,7 @@ class TutorialsIT {
         follow(PAGES, home, () -> {});
     }
 
-    @Test
-    void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
-        KeyWatch keys = new KeyWatch(home.resolve("parties"));
-        follow(List.of("four-parties"), home, keys::check);
-
-        assertEquals(
-                4 + 3 + 4 + 1 + 4, keys.count(), "parties, clerks, first replicas, a replaced one and recovered ones");
-        assertTrue(Files.readAllLines(home.resolve("parties/Invoices.java")).size() <= 120);
-        Files.copy(home.resolve("parties/acme/safe/authority.p12"), home.resolve("parties/mail/attachment"));
-        assertThrows(AssertionError.class, keys::check);
-    }
-
-    private static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException {
+    static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException {
         writeClassPathJar(home.resolve("class-path.jar"));
         Map<String, String> environment = Map.of(
                 "ROOT", ROOT.toString(),

@@ -3,7 +3,9 @@ package org.kingcobra.cli.sim;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
@@ -18,6 +20,8 @@ import org.kingcobra.planted.World;
  */
 final class PatchedClasses extends ClassLoader {
     private static final String OURS = "org.kingcobra.";
+    /** All loaders define the same shipped classes, so each is searched and inflated once. */
+    private static final Map<String, byte[]> SHIPPED = new ConcurrentHashMap<>();
 
     static {
         registerAsParallelCapable();
@@ -69,7 +73,11 @@ final class PatchedClasses extends ClassLoader {
     }
 
     private Class<?> define(String name) throws ClassNotFoundException {
-        byte[] bytes = patched.containsKey(name) ? patched.get(name) : shipped(name);
+        byte[] bytes = patched.containsKey(name) ? patched.get(name) : SHIPPED.get(name);
+        if (bytes == null) {
+            bytes = shipped(name);
+            SHIPPED.put(name, bytes);
+        }
         return defineClass(name, bytes, 0, bytes.length);
     }
 

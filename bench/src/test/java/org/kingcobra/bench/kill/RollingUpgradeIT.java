@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
@@ -114,8 +115,19 @@ public class RollingUpgradeIT {
                 .toList();
     }
 
+    /** The pauses leave processor time for the replica that starts. */
     @Test
     void aClientSendsTheNewCommandThroughoutAndEveryAnswerIsTrue() {
+        upgradeUnderLoad(Duration.ofMillis(400));
+    }
+
+    @Test
+    @Tag("nightly")
+    void theSameHoldsForAClientThatNeverPauses() {
+        upgradeUnderLoad(Duration.ZERO);
+    }
+
+    private void upgradeUnderLoad(Duration pause) {
         group.startAll();
         Client client = client();
         List<Reply> adds = new CopyOnWriteArrayList<>();
@@ -125,6 +137,7 @@ public class RollingUpgradeIT {
             while (continues.get()) {
                 adds.add(send(client, "add"));
                 bonuses.add(send(client, "bonus"));
+                Uninterruptibles.sleepUninterruptibly(pause);
             }
         });
         List.of(0, 1, 2).forEach(this::upgrade);

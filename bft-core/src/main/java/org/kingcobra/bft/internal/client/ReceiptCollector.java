@@ -58,6 +58,7 @@ final class ReceiptCollector<C> {
                 .filter(other ->
                         keys.votes(other.replicaId) && keys.replicaIdOf(other.receipt.signer()) == other.replicaId)
                 .filter(other -> other.entry.equals(added.entry) && other.batch.equals(added.batch))
+                .limit(keys.size().quorum())
                 .map(Signed::receipt)
                 .toList();
         signers = Math.max(signers, agreeing.size());

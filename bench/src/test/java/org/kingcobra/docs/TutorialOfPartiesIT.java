@@ -1,0 +1,27 @@
+package org.kingcobra.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The longest tutorial. As a class of its own, it runs beside those of {@link TutorialsIT}. */
+class TutorialOfPartiesIT {
+    @Test
+    void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
+        KeyWatch keys = new KeyWatch(home.resolve("parties"));
+        TutorialsIT.follow(List.of("four-parties"), home, keys::check);
+
+        assertEquals(
+                4 + 3 + 4 + 1 + 4, keys.count(), "parties, clerks, first replicas, a replaced one and recovered ones");
+        assertTrue(Files.readAllLines(home.resolve("parties/Invoices.java")).size() <= 120);
+        Files.copy(home.resolve("parties/acme/safe/authority.p12"), home.resolve("parties/mail/attachment"));
+        assertThrows(AssertionError.class, keys::check);
+    }
+}
