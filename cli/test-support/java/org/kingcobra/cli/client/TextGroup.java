@@ -35,6 +35,7 @@ final class TextGroup implements AutoCloseable {
     private final AddressBook names = new AddressBook(Maps.toMap(
             StandardServices.CLIENTS, name -> Identities.wellKnown(name).id()));
     private final Map<String, Client> clients = new TreeMap<>();
+    private final AtomicLong bootMillis = new AtomicLong(NOW_MILLIS);
     private final ReplicaGroup group;
 
     TextGroup() throws UsageException {
@@ -79,7 +80,7 @@ final class TextGroup implements AutoCloseable {
                 .filter(each -> each.id().equals(client.id()))
                 .findFirst()
                 .orElseThrow();
-        return new TextClient(client, identity, names, allowed);
+        return new TextClient(client, identity, names, allowed, bootMillis::incrementAndGet);
     }
 
     String run(String name, String command) {

@@ -48,14 +48,14 @@ public final class JointTransaction {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra joint transaction 1");
 
     /** A coin and its value, which the ledger checks: the receiver can rely on it. */
-    public record CoinPayment(Spend spend, long denomination) {
+    public record Payment(Spend spend, long denomination) {
         /**
          * Checks the values.
          *
          * @throws IllegalArgumentException unless the denomination is from 1 to
          *     {@link LedgerConfiguration#DENOMINATION_MAX}
          */
-        public CoinPayment {
+        public Payment {
             checkArgument(
                     denomination >= 1 && denomination <= LedgerConfiguration.DENOMINATION_MAX,
                     "expected a denomination of 1 to %s, got %s",
@@ -88,11 +88,7 @@ public final class JointTransaction {
      * @param deadlineMicros agreed time at which the signer's consent ends; new receipts must not expire before it
      */
     public record Part(
-            ClientId signer,
-            String reference,
-            long deadlineMicros,
-            List<CoinPayment> payments,
-            List<Delivery> deliveries) {
+            ClientId signer, String reference, long deadlineMicros, List<Payment> payments, List<Delivery> deliveries) {
         /**
          * Checks the values.
          *
@@ -271,7 +267,7 @@ public final class JointTransaction {
         return parts.stream().mapToLong(Part::deadlineMicros).min().orElseThrow();
     }
 
-    List<CoinPayment> payments() {
+    List<Payment> payments() {
         return parts.stream().flatMap(part -> part.payments.stream()).toList();
     }
 
@@ -284,7 +280,7 @@ public final class JointTransaction {
         return others(party)
                 .flatMap(part -> part.payments.stream())
                 .filter(payment -> payment.spend.receiver().equals(party))
-                .mapToLong(CoinPayment::denomination)
+                .mapToLong(Payment::denomination)
                 .sum();
     }
 

@@ -21,7 +21,6 @@ import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.TradeSettled;
-import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
@@ -34,7 +33,6 @@ import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketEvents;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
@@ -60,7 +58,6 @@ final class MarketModel implements Model {
     private final List<Settled> settled = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
     private final QueueModel queue = new QueueModel(wrong);
-    private final RoutingModel routing = new RoutingModel(wrong);
     private final RoundModel rounds = new RoundModel();
     private final FraudModel cheats = new FraudModel();
     private final CourtModel court;
@@ -69,7 +66,7 @@ final class MarketModel implements Model {
     /** The escrows of replies that the court must settle. */
     private final Set<EscrowId> withTheCourt = new TreeSet<>();
 
-    /** A bond, a fee, a penalty or an order by amount comes from any free coins, also from those that a client has just received. */
+    /** The court takes a bond or a fee from any free coins, also from those that a client has just received. */
     private final Set<ClientId> courtPayers = new TreeSet<>();
 
     private long nowMicros;
@@ -81,10 +78,6 @@ final class MarketModel implements Model {
 
     SortedMap<EscrowId, Deal> open() {
         return open;
-    }
-
-    RoutingModel routing() {
-        return routing;
     }
 
     RoundModel rounds() {
@@ -246,9 +239,7 @@ final class MarketModel implements Model {
     private void ordered(PurchaseOrder order, ServiceRequest request, ClientId signer) {
         tally.count(Kind.ORDERS);
         court.ordered(request, nowMicros);
-        if (order.coins().isEmpty()) {
-            routing.ordered(request.id(), order);
-        } else if (request.state() == RequestState.OPEN) { // else an old order was sent again
+        if (request.state() == RequestState.OPEN) { // else an old order was sent again
             Deal deal = new Deal(
                     signer, request.provider(), order.coins(), request.terms().deadlineMicros());
             open.putIfAbsent(RequestService.escrow(request.id()), deal);
@@ -260,10 +251,7 @@ final class MarketModel implements Model {
         TypeTerms terms = request.terms().typeTerms();
         EscrowId id = RequestService.escrow(request.id());
         Deal deal = open.get(id);
-        if (routing.knows(request.id()) && terms.isDisputable()) {
-            court.replied(request, nowMicros);
-            return;
-        } else if (deal == null || !terms.isDisputable()) {
+        if (deal == null || !terms.isDisputable()) {
             ended(request.id(), Deal::payee, "by a reply");
             return;
         }
@@ -273,42 +261,20 @@ final class MarketModel implements Model {
         court.replied(request, nowMicros);
     }
 
-    void heard(MarketEvents.RequestOpened event) {
-        routing.opened(event.request());
-        if (routing.knows(event.request().id())) {
-            courtPayers.add(event.request().buyer());
-        }
-    }
-
-    void heard(Verdict verdict) {
-        court.heard(verdict);
-        if (verdict.outcome().filter(Verdict.Outcome::isForClaimant).isPresent()) {
-            courtPayers.addAll(List.of(verdict.accused(), verdict.victim().orElseThrow()));
-        }
-    }
-
     /** Events come after all commands of their batch. So it is unknown whether a deadline in that batch came first. */
     void heard(TradeSettled event) {
-        boolean isForSeller = court.settle(event, nowMicros);
-        routing.settled(event.request());
-        if (event.isPaidToSeller() && !isForSeller) {
-            wrong.add("the court pays a seller that has lost: " + event);
-        }
-        court.seller(event.request()).filter(seller -> event.penalty() > 0).ifPresent(courtPayers::add);
+        boolean isForSeller = court.settle(event.request());
         EscrowId id = RequestService.escrow(event.request());
         withTheCourt.remove(id);
         if (open.containsKey(id)) {
             ended(event.request(), isForSeller ? Deal::payee : Deal::payer, "by the court");
-            if (isForSeller && !event.isPaidToSeller()) {
+            if (event.isPaidToSeller() != isForSeller) {
                 wrong.add("the court reports " + event + " against its verdict");
             }
         }
     }
 
     private void ended(RequestId request, Function<Deal, ClientId> owner, String how) {
-        if (routing.knows(request)) {
-            return;
-        }
         EscrowId id = RequestService.escrow(request);
         Optional.ofNullable(open.get(id))
                 .ifPresentOrElse(

@@ -107,10 +107,9 @@ final class TradeActivity implements Activity {
                 TYPE,
                 random.below(4) > 0 ? Optional.of(seller()) : Optional.empty(),
                 PaymentActivity.VALUE,
-                random.below(2) == 0 ? List.of(coin.id()) : List.of(),
+                List.of(coin.id()),
                 0,
-                ByteString.copyFromUtf8(
-                        random.below(3) == 0 ? "the usual" : "text " + coin.id().serial()),
+                ByteString.EMPTY,
                 Optional.empty());
         role.expect(market.request(order)
                 .thenAccept(answer -> answer.value().ifPresent(request -> bought.add(request.id()))));

@@ -47,9 +47,6 @@ final class OutcomeStore {
     /** A key may hold this many times the free bytes: the dynamic threshold of Choudhury and Hahne (1998). */
     private static final int HELD_PER_FREE = 2;
 
-    /** Keys with money may exceed the budget by this part of it. So keys that cost nothing cannot keep them from paying safely. */
-    private static final int STAKE_PARTS = 8;
-
     /** The default budget is this part of the group's storage. */
     private static final int STORAGE_PARTS = 2;
 
@@ -148,9 +145,7 @@ final class OutcomeStore {
                 call.afterMicros(tickMicros, new Tick());
             }
         }
-        return hasRoom(account)
-                || (hasRoom(account, budgetBytes() / STAKE_PARTS)
-                        && call.context().stake(call.client()) > 0);
+        return hasRoom(account);
     }
 
     /** Records the outcome of an id that has none. It counts its work, and never refuses. */
@@ -212,11 +207,7 @@ final class OutcomeStore {
     }
 
     private boolean hasRoom(long account) {
-        return hasRoom(account, 0);
-    }
-
-    private boolean hasRoom(long account, long reserveBytes) {
-        return accounts.heldBy(account) / HELD_PER_FREE - reserveBytes
+        return accounts.heldBy(account) / HELD_PER_FREE
                 < Math.min(budgetBytes() - accounts.totalBytes(), group.freeBytes(accounts.totalBytes()));
     }
 

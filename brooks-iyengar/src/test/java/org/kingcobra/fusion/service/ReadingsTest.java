@@ -13,7 +13,6 @@ import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 import static org.kingcobra.fusion.service.FusionRig.statuses;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -67,7 +66,7 @@ class ReadingsTest {
 
     @Test
     void anotherIntervalWithinOneCommandIsRefusedTooEvenIfTheFirstCompletesTheRound() {
-        FusionRig complete = FusionRig.of(rules(1, 0).with(CloseRule.every(Duration.ofSeconds(1))));
+        FusionRig complete = FusionRig.of(rules(1, 0).with(CloseRule.WHEN_COMPLETE));
         Reply reply = complete.submit(1, new Reading(0, 1, 2), new Reading(0, 1, 3));
         assertEquals(List.of(FusionStatus.ACCEPTED, FusionStatus.FIRST_READING_STANDS), statuses(reply));
         assertEquals(new Interval(1, 2), complete.fused(0).bounds());

@@ -29,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +74,6 @@ public final class HttpApi extends GatewayApi {
     static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     static final String LAST_EVENT_ID = "Last-Event-ID";
     static final String SUBJECT = "subject";
-    static final String KEY = "key";
     static final String AFTER = "after";
     static final String TYPES = "types";
 
@@ -374,14 +372,14 @@ public final class HttpApi extends GatewayApi {
             throws HttpProblem, InterruptedException {
         Map<String, String> parameters = parameters(uri);
         boolean isOfOneType = !known.streams().containsKey(uri.path());
-        List<String> allowed = isOfOneType ? List.of(SUBJECT, KEY, AFTER) : List.of(TYPES, SUBJECT, KEY, AFTER);
+        List<String> allowed = isOfOneType ? List.of(SUBJECT, AFTER) : List.of(TYPES, SUBJECT, AFTER);
         checkArgument(allowed.containsAll(parameters.keySet()), "expected no parameters but %s", allowed);
         List<String> paths =
                 isOfOneType ? List.of(uri.path()) : known.pathsOfTypes(uri.path(), parameters.getOrDefault(TYPES, ""));
         Map<String, String> pathsByName =
                 Maps.uniqueIndex(paths, path -> known.at(path).name());
         String service = known.at(paths.get(0)).service();
-        String subject = subject(parameters);
+        String subject = parameters.getOrDefault(SUBJECT, "");
         // A reader that reconnects keeps its URL, so the header is newer than the parameter.
         Optional<String> after = Optional.ofNullable(headers.get(LAST_EVENT_ID, parameters.get(AFTER)));
         try (EventFollower<ByteString> follower =
@@ -400,14 +398,6 @@ public final class HttpApi extends GatewayApi {
             }
             streamLive(known, uri.path(), subject, headers, exchange);
         }
-    }
-
-    private String subject(Map<String, String> parameters) {
-        String key = parameters.get(KEY);
-        checkArgument(key == null || !parameters.containsKey(SUBJECT), "expected either %s or %s", SUBJECT, KEY);
-        return key == null
-                ? parameters.getOrDefault(SUBJECT, "")
-                : HexFormat.of().formatHex(JsonEncoder.key(names, key).key().toByteArray());
     }
 
     private HttpRoutes freshRoutes() {

@@ -36,7 +36,6 @@ class StatusAdviceTest {
                             Optional.of(history),
                             List.of(foreignPeers),
                             0,
-                            0,
                             List.of(),
                             new TreeMap<>())));
         }
